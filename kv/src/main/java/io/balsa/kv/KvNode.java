@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.RespServer;
@@ -73,13 +74,16 @@ public final class KvNode implements AutoCloseable {
      * @param unsafeRecovery    see {@link RaftConfig#unsafeRecovery()}
      * @param joining           an empty directory is that of a node which joins a cluster that runs, see
      *                          {@link KvGroup#joining}
+     * @param clusterKey        seals the messages between the nodes; if absent, every host that reaches the peers' port
+     *                          is trusted
      */
     public record Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
                           int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap,
                           String clusterName, Duration electionTimeout, Duration heartbeatInterval,
                           Duration requestDeadline, int maxConnections, Optional<Path> aeronDirectory,
                           DiskUse disk, boolean rebuild, OptionalLong clusterId,
-                          Optional<Durability> durability, boolean unsafeRecovery, boolean joining) {
+                          Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
+                          Optional<ClusterKey> clusterKey) {
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
             require(respPort >= 0 && respPort <= 0xFFFF, "respPort: 0 to 65535, not " + respPort);
@@ -95,7 +99,7 @@ public final class KvNode implements AutoCloseable {
                     + "nor rebuilds nor recovers it: not both");
         }
 
-        /** Of a node that does not join a cluster which runs. */
+        /** Describes a node that has no cluster key and does not join a cluster which runs. */
         public Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
                        int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap, String clusterName,
                        Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline,
@@ -103,7 +107,7 @@ public final class KvNode implements AutoCloseable {
                        OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery) {
             this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
                 electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
-                clusterId, durability, unsafeRecovery, false);
+                clusterId, durability, unsafeRecovery, false, Optional.empty());
         }
 
         /**

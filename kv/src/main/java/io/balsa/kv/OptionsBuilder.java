@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.server.RespServer;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.Durability;
@@ -35,6 +36,7 @@ public final class OptionsBuilder {
     private Optional<Durability> durability = Optional.empty();
     private boolean unsafeRecovery;
     private boolean joining;
+    private Optional<ClusterKey> clusterKey = Optional.empty();
 
     /** Begins with the defaults. */
     OptionsBuilder(int id, Map<Integer, String> members, int respPort, Path dir) {
@@ -70,6 +72,7 @@ public final class OptionsBuilder {
         durability = options.durability();
         unsafeRecovery = options.unsafeRecovery();
         joining = options.joining();
+        clusterKey = options.clusterKey();
     }
 
     /**
@@ -80,7 +83,7 @@ public final class OptionsBuilder {
     public KvNode.Options build() {
         return new KvNode.Options(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap,
             clusterName, electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk,
-            rebuild, clusterId, durability, unsafeRecovery, joining);
+            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey);
     }
 
     public OptionsBuilder id(int id) {
@@ -188,6 +191,11 @@ public final class OptionsBuilder {
 
     public OptionsBuilder joining(boolean joining) {
         this.joining = joining;
+        return this;
+    }
+
+    public OptionsBuilder clusterKey(ClusterKey clusterKey) {
+        this.clusterKey = Optional.of(clusterKey);
         return this;
     }
 }

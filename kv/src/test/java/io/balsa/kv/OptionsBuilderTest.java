@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.KvNode.DiskUse;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.raft.spi.Durability;
@@ -31,7 +32,7 @@ class OptionsBuilderTest {
         Optional.of("0.0.0.0:9000"), "0.0.0.0", 0, Optional.of("kv:7400"), Path.of("other"), false, "orders",
         Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(1), 8, Optional.of(Path.of("buffers")),
         new DiskUse(1 << 20, 0, 16 << 20, Duration.ofSeconds(1)), true, OptionalLong.of(42),
-        Optional.of(Durability.MEMORY_QUORUM), true);
+        Optional.of(Durability.MEMORY_QUORUM), true).toBuilder().clusterKey(ClusterKey.generate()).build();
     /** Options that do not fit the others that differ. */
     private static final Set<String> ALONE = Set.of("bootstrap", "joining");
 

@@ -53,6 +53,9 @@ final class ClusterCommand implements Callable<Integer> {
     @Mixin
     private DurabilityOptions durability;
 
+    @Mixin
+    private ClusterKeyOptions clusterKey;
+
     private final CountDownLatch stopping = new CountDownLatch(1);
 
     @Override
@@ -62,6 +65,7 @@ final class ClusterCommand implements Callable<Integer> {
         final ClusterLayout layout = new ClusterLayout(folder,
             nodes != null ? nodes : made > 0 ? made : DEFAULT_NODES, port,
             raftPort == null ? ClusterLayout.defaultRaftPort(port) : raftPort);
+        clusterKey.load(); // a bad key is refused once, before any folder is made
         layout.requireSameSize();
         layout.requireMajorityWithData();
         layout.requireFreePorts();
@@ -112,6 +116,7 @@ final class ClusterCommand implements Callable<Integer> {
         arguments.addAll(timing.asArguments());
         arguments.addAll(disk.asArguments());
         arguments.addAll(durability.asArguments());
+        arguments.addAll(clusterKey.asArguments());
         return arguments;
     }
 

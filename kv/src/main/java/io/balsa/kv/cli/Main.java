@@ -51,6 +51,7 @@ public final class Main implements Runnable {
         COMMANDS.put("snapshot", SnapshotCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("log", LogCommand.class);
+        COMMANDS.put("keygen", KeygenCommand.class);
         COMMANDS.put("help", HelpCommand.class);
         COMMANDS.put("rehearse", RehearseCommand.class);
     }

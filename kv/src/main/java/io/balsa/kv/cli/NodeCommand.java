@@ -16,6 +16,7 @@ import io.balsa.kv.KvException;
 import io.balsa.kv.KvGroup;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
+import io.balsa.kv.OptionsBuilder;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.Change;
@@ -114,6 +115,9 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin
     private DurabilityOptions durability;
 
+    @Mixin
+    private ClusterKeyOptions clusterKey;
+
     /** The cluster to be asked for admission, if this node has never been a member that votes. */
     private Optional<KvGroup> admission = Optional.empty();
 
@@ -190,7 +194,9 @@ final class NodeCommand implements Callable<Integer> {
         if (raft != null) {
             places.put(id, raft);
         }
-        final Options defaults = Options.of(id, places, respPort, dir.toAbsolutePath().normalize());
+        final OptionsBuilder builder = Options.builder(id, places, respPort, dir.toAbsolutePath().normalize());
+        clusterKey.load().ifPresent(builder::clusterKey);
+        final Options defaults = builder.build();
         Options options = defaults
             .withBootstrap(bootstrap)
             .withRebuild(rebuild)

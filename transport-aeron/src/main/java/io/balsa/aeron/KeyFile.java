@@ -1,0 +1,85 @@
+package io.balsa.aeron;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/** Reads and writes files that only their owner may use. */
+final class KeyFile {
+    private static final int MAX_BYTES = 4096;
+
+    private KeyFile() {
+    }
+
+    static String read(Path file) {
+        try {
+            requirePrivate(file);
+            try (InputStream in = Files.newInputStream(file)) {
+                final byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+                if (bytes.length > MAX_BYTES) {
+                    throw new IllegalArgumentException(
+                        name(file) + " is longer than " + MAX_BYTES + " bytes; name a file that 'keygen' has made");
+                }
+                return new String(bytes, UTF_8);
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException(name(file) + " cannot be read: " + explain(e), e);
+        }
+    }
+
+    /** Sets the mode together with the creation, so that the text is private from its first byte. */
+    static void create(Path file, String text) {
+        try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            final ByteBuffer bytes = UTF_8.encode(text);
+            while (bytes.hasRemaining()) {
+                out.write(bytes);
+            }
+            out.force(true);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(name(file) + " cannot be made: " + explain(e), e);
+        }
+    }
+
+    static String name(Path file) {
+        return "cluster key file " + file;
+    }
+
+    /** Root may share a file with a group for reading: that is how a secret is mounted for an unprivileged service. */
+    static boolean isPrivate(String mode, String owner) {
+        return mode.endsWith("------") || (mode.endsWith("r-----") && owner.equals("root"));
+    }
+
+    private static void requirePrivate(Path file) throws IOException {
+        final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
+        if (attributes.isDirectory()) {
+            throw new IllegalArgumentException(name(file) + " is a directory; name a file that 'keygen' has made");
+        }
+        final String mode = PosixFilePermissions.toString(attributes.permissions());
+        if (!isPrivate(mode, attributes.owner().getName())) {
+            throw new IllegalArgumentException(
+                name(file) + " is open to other users (" + mode + "); run: chmod 600 " + file);
+        }
+    }
+
+    private static String explain(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException missing -> "no such file or directory; check the path";
+            case AccessDeniedException denied -> "permission denied; check its owner and its directory";
+            case FileAlreadyExistsException there -> "it exists and may be in use; choose another name";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+}
