@@ -1,9 +1,11 @@
 package io.balsa.raft;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says how new the state must be that a caller reads, and so where it can be read and what that costs.
@@ -48,9 +50,24 @@ public final class Reading {
         return new Reading(Math.min(TimeUnit.NANOSECONDS.convert(age), STALE.maxAgeNs - 1), "atMost(" + age + ")");
     }
 
+    /** Returns the age that {@link #atMost} was given; empty for the three constants. */
+    public Optional<Duration> maxAge() {
+        return maxAgeNs > 0 && maxAgeNs < STALE.maxAgeNs ? Optional.of(Duration.ofNanos(maxAgeNs)) : Optional.empty();
+    }
+
     /** 0: everything that is committed now; negative: and only the leader may say so. */
     long maxAgeNs() {
         return maxAgeNs;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Reading reading && maxAgeNs == reading.maxAgeNs;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(maxAgeNs);
     }
 
     @Override

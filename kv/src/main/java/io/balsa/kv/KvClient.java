@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -17,6 +18,7 @@ import io.balsa.kv.client.CallException;
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.client.ClientCalls;
 import io.balsa.kv.client.KeyIterator;
+import io.balsa.kv.client.MemberReads;
 import io.balsa.kv.client.SnapshotFetch;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
@@ -24,11 +26,14 @@ import io.balsa.kv.store.Command;
 import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.Limits;
 import io.balsa.kv.wire.OpCode;
+import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
 
 /**
  * A client of a Balsa key/value cluster. It finds the leader by itself and tries over all nodes until it knows what
  * became of a call or its time is up; whatever happens on the way, a write is executed at most once.
+ *
+ * <p>While it is in use it asks for the members once a second, and so follows a group whose machines are replaced.
  *
  * <p>One call at a time: a second thread that calls meanwhile gets an {@link IllegalStateException}. Calls block and
  * are fit for virtual threads. Every call may throw {@link KvException}: {@link KvException.Unknown} for writes,
@@ -40,10 +45,12 @@ public final class KvClient implements AutoCloseable {
     private static final int KEYS_PER_REQUEST = 1_000;
 
     private final ClientCalls calls;
+    private final MemberReads reads;
     private final AtomicBoolean busy = new AtomicBoolean();
 
     private KvClient(ClientCalls calls) {
         this.calls = calls;
+        this.reads = new MemberReads(calls);
     }
 
     /**
@@ -133,6 +140,26 @@ public final class KvClient implements AutoCloseable {
         return number(write(new Command(OpCode.INCRBY, List.of(key), by)));
     }
 
+    /**
+     * Sets how the reads that follow are served; at first by {@link Reading#LEADER}. Any other reading goes to the
+     * first of the given addresses, and moves on when that node fails. Reads show this client's own writes, except with
+     * {@link Reading#STALE}.
+     *
+     * @return this client
+     */
+    public KvClient reads(Reading reading) {
+        reads.choose(Objects.requireNonNull(reading, "reading"));
+        return this;
+    }
+
+    /**
+     * Returns how old the last read may have been: it showed every write that was acknowledged so long before it began.
+     * Zero for a linearizable read; empty where the read failed, or was stale by an unknown time.
+     */
+    public Optional<Duration> age() {
+        return reads.age();
+    }
+
     /** A key's value. */
     public Optional<byte[]> get(byte[] key) {
         return Optional.ofNullable(bytes(read(new Command(OpCode.GET, List.of(key)))));
@@ -167,22 +194,26 @@ public final class KvClient implements AutoCloseable {
     /** As {@link #keys(byte[], int)}, without a limit; reading the stream calls the cluster as it goes on. */
     public Stream<byte[]> keys(byte[] prefix) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(
-            new KeyIterator(prefix, KEYS_PER_REQUEST, range -> values(call(() -> calls.read(range)))),
+            new KeyIterator(prefix, KEYS_PER_REQUEST, range -> values(call(() -> reads.read(range)))),
             Spliterator.ORDERED | Spliterator.NONNULL), false);
     }
 
     /** Closes the session, if the node it spoke to last takes that at once, and the connection. */
     @Override
     public void close() {
+        reads.close();
         calls.close();
     }
 
     private KvReply write(Command command) {
-        return call(() -> calls.write(checked(command)));
+        return call(() -> {
+            reads.writing();
+            return calls.write(checked(command));
+        });
     }
 
     private KvReply read(Command command) {
-        return call(() -> calls.read(new Call.Point(checked(command))));
+        return call(() -> reads.read(new Call.Point(checked(command))));
     }
 
     private KvReply call(Supplier<KvReply> work) {

@@ -33,6 +33,16 @@
  * writes before it and none after it, also when all were sent at once. Writes of a connection
  * are executed in its order.
  *
+ * <p>A connection may have its reads served by the node it is connected to; writes still go to the leader.
+ * <pre>
+ * BALSA.READS LEADER            OK; as on a new connection. Also READWRITE, RESET
+ * BALSA.READS ANYWHERE          OK; linearizable, from this node's state. Also READONLY
+ * BALSA.READS milliseconds      OK; at most so old, and showing the connection's own writes
+ * BALSA.READS STALE             OK; whatever this node has, also without a leader
+ * BALSA.READS                   the present setting
+ * BALSA.AGE                     milliseconds that the last read may have been old; 0: linearizable, -1: unknown
+ * </pre>
+ *
  * <h2>Exactly once</h2>
  * A plain write runs under a session that the node keeps for the connection, and is retried under the same number until
  * its outcome is known or the request deadline (5 s by default) has passed. A client that wants to retry by itself,
@@ -69,6 +79,7 @@
  * <h2>For tools and other nodes</h2>
  * <pre>
  * BALSA.DIRECT                  OK; from now on requests on this connection are not passed on
+ * BALSA.NODES                   host:port at which clients reach the other members; none at level 1
  * BALSA.RANGE prefix limit [after]
  *                               1 if keys were left out, else 0; then the keys of the prefix, after the key given
  * BALSA.READINDEX               an index; a state that shows the entries up to it shows all acknowledged before

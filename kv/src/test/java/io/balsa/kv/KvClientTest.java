@@ -177,7 +177,7 @@ class KvClientTest {
 
     @Test
     void whatOneNodeCannotTellIsUnknownThoughTheNextOnesRefuse() throws IOException {
-        final Queue<String> replies = new ConcurrentLinkedQueue<>(List.of("+OK", ":1", "-UNKNOWN lost"));
+        final Queue<String> replies = new ConcurrentLinkedQueue<>(List.of("+OK", ":1", "*0", "-UNKNOWN lost"));
         final AtomicInteger refusals = new AtomicInteger();
         try (ServerSocket node = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
              KvClient client = KvClient.connect(List.of("127.0.0.1:" + node.getLocalPort()), TIMEOUT)) {

@@ -33,13 +33,14 @@ final class ClientCommands {
     }
 
     @Command(name = "get", description = "Prints the value of a key, as it is, and a newline.")
-    static int get(@Mixin ClientOptions options,
+    static int get(@Mixin ClientOptions options, @Mixin ReadOptions reads,
                    @Option(names = "--raw",
                        description = "print no newline: the very bytes, for a file or a pipe") boolean raw,
                    @Parameters(paramLabel = "KEY") String key) {
-        try (KvClient client = options.connect()) {
+        try (KvClient client = reads.connect(options)) {
             final Optional<byte[]> value = client.get(Arguments.key(key));
             value.ifPresent(raw ? Results::bytes : Results::line);
+            reads.report(client);
             return value.isPresent() ? ExitStatus.OK : ExitStatus.NEGATIVE;
         }
     }
@@ -47,10 +48,12 @@ final class ClientCommands {
     @Command(name = "mget",
         description = "Prints the values of several keys as of one moment, one a line, an empty line for an absent "
             + "key. Ends with status 1 when any is absent.")
-    static int mget(@Mixin ClientOptions options, @Parameters(arity = "1..*", paramLabel = "KEY") String[] keys) {
-        try (KvClient client = options.connect()) {
+    static int mget(@Mixin ClientOptions options, @Mixin ReadOptions reads,
+                    @Parameters(arity = "1..*", paramLabel = "KEY") String[] keys) {
+        try (KvClient client = reads.connect(options)) {
             final List<Optional<byte[]>> values = client.getAll(Arrays.stream(keys).map(Arguments::key).toList());
             values.forEach(value -> Results.line(value.orElse(NOTHING)));
+            reads.report(client);
             return values.stream().allMatch(Optional::isPresent) ? ExitStatus.OK : ExitStatus.NEGATIVE;
         }
     }
@@ -108,7 +111,7 @@ final class ClientCommands {
 
     @Command(name = "scan",
         description = "Prints the keys that start with a prefix, in the order of their bytes, one a line.")
-    static int scan(@Mixin ClientOptions options,
+    static int scan(@Mixin ClientOptions options, @Mixin ReadOptions reads,
                     @Option(names = "--limit", paramLabel = "N", defaultValue = "" + Long.MAX_VALUE,
                         description = "print at most N keys (default: all)") long limit,
                     @Option(names = "--json",
@@ -119,20 +122,23 @@ final class ClientCommands {
         if (limit < 0) {
             throw new UsageException("--limit: 0 or more, not " + limit);
         }
-        try (KvClient client = options.connect()) {
+        try (KvClient client = reads.connect(options)) {
             final Iterator<byte[]> keys = client.keys(Arguments.key(prefix)).iterator();
             final List<byte[]> some = new ArrayList<>();
             for (long printed = 0; printed < limit && keys.hasNext() && Results.areWanted(); printed += some.size()) {
                 some.clear();
                 while (some.size() < Math.min(KEYS_AT_ONCE, limit - printed) && keys.hasNext()) {
                     some.add(keys.next());
+                    reads.note(client);
                 }
                 if (json) {
                     PairsAsJson.of(some, client.getAll(some)).forEach(Results::line);
+                    reads.note(client);
                 } else {
                     some.forEach(Results::line);
                 }
             }
+            reads.report(client);
             return ExitStatus.OK;
         }
     }

@@ -30,14 +30,22 @@ public final class ClientCalls implements AutoCloseable {
     /** At most this part of a call's time, so that a short one reaches another node as well. */
     private static final int TRIES_PER_CALL = 4;
     private static final long FAREWELL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long REFRESH_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long NO_SESSION = 0;
     private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
     private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
 
-    private final List<HostPort> nodes;
+    /** Sends one request over a connection and returns its reply. */
+    @FunctionalInterface
+    interface Exchange {
+        KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException;
+    }
+
+    private final KnownNodes nodes;
+    private final Exchange exchange;
     private final Duration timeout;
-    private int next;
-    /** Where to connect next; null: to {@code nodes[next]}. */
+    private HostPort next;
+    /** Where to connect next; null: to {@link #next}. */
     private HostPort hint;
     /** Where nobody answered last: a node that hints at it may not know yet that this leader is gone. */
     private HostPort deadEnd;
@@ -47,23 +55,35 @@ public final class ClientCalls implements AutoCloseable {
     private long lastAnswerNs;
 
     public ClientCalls(List<HostPort> nodes, Duration timeout) {
-        if (nodes.isEmpty()) {
-            throw new IllegalArgumentException("no address of a node");
-        }
+        this(new KnownNodes(nodes), timeout, ClientCalls::ask);
+    }
+
+    private ClientCalls(KnownNodes nodes, Duration timeout, Exchange exchange) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
         this.nodes = nodes;
         this.timeout = timeout;
+        this.exchange = exchange;
+        this.next = nodes.first();
+    }
+
+    /** Returns calls to the same group that have a connection of their own. */
+    ClientCalls sibling(Exchange itsExchange) {
+        return new ClientCalls(nodes, timeout, itsExchange);
+    }
+
+    private static KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
+        connection.send(words);
+        connection.flush();
+        return connection.receive(deadlineNs);
     }
 
     /** One question to one node and no other. */
     public static KvReply askOne(HostPort address, Duration timeout, String command) {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         try (RespConnection connection = RespConnection.open(address, deadlineNs)) {
-            connection.send(List.of(ascii(command)));
-            connection.flush();
-            return connection.receive(deadlineNs);
+            return ask(connection, List.of(ascii(command)), deadlineNs);
         } catch (IOException e) {
             throw new CallException(Fate.UNAVAILABLE, address + " does not answer (" + reason(e) + ")");
         }
@@ -148,12 +168,6 @@ public final class ClientCalls implements AutoCloseable {
         }
     }
 
-    private void tryAnother() {
-        disconnect();
-        hint = null;
-        next = (next + 1) % nodes.size();
-    }
-
     static String reason(IOException e) {
         return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     }
@@ -167,6 +181,8 @@ public final class ClientCalls implements AutoCloseable {
         private final List<byte[]> words;
         private final boolean once;
         private final long deadlineNs;
+        /** From then on the search includes given addresses that no member has. */
+        private final long widenNs;
         private long patienceNs;
         private long pauseNs = FIRST_PAUSE_NS;
         private boolean unknown;
@@ -179,6 +195,7 @@ public final class ClientCalls implements AutoCloseable {
             this.once = once;
             this.deadlineNs = deadlineNs;
             this.patienceNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, FIRST_PATIENCE_NS);
+            this.widenNs = System.nanoTime() + 2 * patienceNs;
         }
 
         Attempts(List<byte[]> words, boolean once) {
@@ -211,18 +228,17 @@ public final class ClientCalls implements AutoCloseable {
         /** @return null to try again */
         private KvReply attempt() {
             final long startNs = System.nanoTime();
-            final HostPort address = hint != null ? hint : nodes.get(next);
+            final HostPort address = hint != null ? hint : next;
             boolean sent = false;
             try {
                 final long untilNs = Math.min(deadlineNs, startNs + patienceNs);
                 if (connection == null) {
                     connection = RespConnection.open(address, untilNs);
                 }
-                connection.send(words);
                 sent = true; // a part of it may get there even if the rest fails
-                connection.flush();
-                final KvReply reply = connection.receive(untilNs);
+                final KvReply reply = exchange.ask(connection, words, untilNs);
                 lastAnswerNs = System.nanoTime() - startNs;
+                refreshNodes(address, !(reply instanceof KvReply.Failure));
                 return understood(reply, address);
             } catch (IOException e) {
                 if (e instanceof SocketTimeoutException) {
@@ -234,6 +250,24 @@ public final class ClientCalls implements AutoCloseable {
                 tryAnother();
                 return null;
             }
+        }
+
+        private void refreshNodes(HostPort address, boolean served) {
+            final long nowNs = System.nanoTime();
+            if (nodes.isDue(served, nowNs)) {
+                try {
+                    nodes.refresh(connection, address, served, nowNs,
+                        Math.min(deadlineNs, nowNs + REFRESH_PATIENCE_NS));
+                } catch (IOException e) {
+                    disconnect(); // the call has its reply all the same
+                }
+            }
+        }
+
+        private void tryAnother() {
+            disconnect();
+            hint = null;
+            next = nodes.after(next, System.nanoTime() - widenNs >= 0);
         }
 
         private KvReply understood(KvReply reply, HostPort address) {

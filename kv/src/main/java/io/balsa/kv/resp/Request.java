@@ -5,6 +5,7 @@ import java.util.OptionalInt;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Change;
+import io.balsa.raft.Reading;
 
 /** What a client asks of the node it is connected to. */
 public sealed interface Request {
@@ -66,7 +67,7 @@ public sealed interface Request {
 
     /** About the node or the connection. */
     enum Control implements Request {
-        STATUS, INFO, DIRECT, QUIT
+        STATUS, INFO, NODES, AGE, DIRECT, QUIT
     }
 
     /** Changes what the next requests on this connection mean, or asks what was said about it before. */
@@ -82,6 +83,14 @@ public sealed interface Request {
         /** The client gives itself a name; an empty one takes it back. */
         @SuppressWarnings("ArrayRecordComponent") // never compared
         record Rename(byte[] name) implements OfConnection {
+        }
+
+        /** The reads that follow are served in this way. */
+        record SwitchReads(Reading reading) implements OfConnection {
+        }
+
+        /** How reads are served. */
+        record Reads() implements OfConnection {
         }
 
         /** Which requests are answered. */

@@ -12,6 +12,7 @@ import io.balsa.kv.store.Decimal;
 import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.Limits;
 import io.balsa.kv.wire.OpCode;
+import io.balsa.raft.Reading;
 
 /** The commands a node understands, their arguments and limits. Holds no state. */
 public final class RequestParser {
@@ -98,6 +99,17 @@ public final class RequestParser {
                 yield new Request.OfSnapshots.SaveInBackground();
             }
             case "LASTSAVE" -> throw new Refusal("nobody notes the time of a snapshot; BALSA.STATUS has its index");
+            case "READONLY", "READWRITE" -> {
+                exactly(0, name, words);
+                yield new Request.OfConnection.SwitchReads(name.equals("READONLY") ? Reading.ANYWHERE : Reading.LEADER);
+            }
+            case "BALSA.READS" -> words.size() == 1 ? new Request.OfConnection.Reads()
+                : new Request.OfConnection.SwitchReads(ReadingWords.parse(exactly(1, name, words).get(1)));
+            case "BALSA.AGE" -> {
+                exactly(0, name, words);
+                yield Request.Control.AGE;
+            }
+            case "BALSA.NODES" -> Request.Control.NODES;
             case "BALSA.DIRECT" -> Request.Control.DIRECT;
             case "BALSA.STATUS" -> Request.Control.STATUS;
             case "BALSA.MEMBER" -> GroupWords.member(words);

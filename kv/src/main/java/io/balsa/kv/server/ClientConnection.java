@@ -52,7 +52,7 @@ final class ClientConnection {
         this.conversation = new Conversation(shared.connections().incrementAndGet());
         this.batch = new RequestBatch(socket, loop, shared, conversation, writer);
         this.blocking = new BlockingRequests(shared);
-        this.pipeline = new Pipeline(shared.router(), shared.router().local(loop.reads()), shared.sessions(),
+        this.pipeline = new Pipeline(shared.router(), conversation.reads(), loop.reads(), shared.sessions(),
             shared.requestDeadlineNs());
     }
 

@@ -2,10 +2,12 @@ package io.balsa.kv.server;
 
 import java.util.Optional;
 
+import io.balsa.kv.resp.ReadingWords;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.OfConnection.Replies;
 import io.balsa.kv.resp.Request.OfConnection.Transaction;
 import io.balsa.kv.store.KvReply;
+import io.balsa.raft.Reading;
 
 /**
  * Keeps what a client has said about its connection, since that decides what its next requests mean. A transaction or
@@ -21,6 +23,7 @@ final class Conversation {
         + "selected another one; not executed. SELECT 0 first");
 
     private final long id;
+    private final ConnectionReads reads = new ConnectionReads();
     private byte[] name = {};
     private boolean inTransaction;
     private boolean elsewhere;
@@ -35,6 +38,10 @@ final class Conversation {
 
     long id() {
         return id;
+    }
+
+    ConnectionReads reads() {
+        return reads;
     }
 
     /** Takes the next request. Returns its answer, or nothing where it is to be executed. */
@@ -93,6 +100,11 @@ final class Conversation {
                 yield select.exists() ? KvReply.Ok.OK : KvReply.Failure.error("there is one database, 0; requests are "
                     + "refused until it is selected");
             }
+            case Request.OfConnection.Reads asked -> new KvReply.Bulk(ReadingWords.argument(reads.chosen()));
+            case Request.OfConnection.SwitchReads to -> {
+                reads.choose(to.reading());
+                yield KvReply.Ok.OK;
+            }
             case Replies replies -> {
                 skipsThis = replies == Replies.SKIP;
                 skipsNext = skipsThis && !silent;
@@ -110,6 +122,7 @@ final class Conversation {
 
     private KvReply reset() {
         name = new byte[0];
+        reads.choose(Reading.LEADER);
         inTransaction = false;
         elsewhere = false;
         silent = false;

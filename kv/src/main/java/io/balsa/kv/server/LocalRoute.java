@@ -13,6 +13,7 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
 import io.balsa.raft.core.Role;
 
 /** Hands calls to the replica in this process. */
@@ -23,19 +24,21 @@ final class LocalRoute implements Route {
     private final CommandEncoder encoder = new CommandEncoder();
     /** Null: this route asks for its reads itself, and may wait for the replica's status. */
     private final SharedReads shared;
+    private final ConnectionReads reads;
     /** One question serves all reads of a round: it is asked after all of them arrived. */
     private Permission permission;
 
     LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
-        this(replica, machine, gate, null);
+        this(replica, machine, gate, null, new ConnectionReads());
     }
 
-    /** @param shared asks for the reads of several routes; nothing here waits then */
-    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared) {
+    /** Makes the route of one connection. Where {@code shared} asks for its reads, nothing here waits. */
+    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared, ConnectionReads reads) {
         this.replica = replica;
         this.machine = machine;
         this.gate = gate;
         this.shared = shared;
+        this.reads = reads;
     }
 
     @Override
@@ -78,16 +81,16 @@ final class LocalRoute implements Route {
 
     private Attempt look(Call.Look look) {
         if (shared != null) {
-            permission = shared.next();
+            permission = shared.next(reads.needed());
         } else if (permission == null) {
-            permission = new Permission();
+            permission = new Permission(reads.needed());
             permission.ask(replica);
         }
-        return new Read(permission, look, machine);
+        return new Read(permission, look, this);
     }
 
     /** Reads only when awaited: by then this connection's earlier writes are applied here. */
-    private record Read(Permission permission, Call.Look look, KvStateMachine machine) implements Attempt {
+    private record Read(Permission permission, Call.Look look, LocalRoute route) implements Attempt {
         @Override
         public boolean isRefused() {
             return permission.isRefused();
@@ -104,7 +107,8 @@ final class LocalRoute implements Route {
             if (!(result instanceof Result.Answered(KvReply.Int(long readIndex)))) {
                 return result;
             }
-            final KvView view = machine.view();
+            route.reads.serving(permission.reading, route.replica);
+            final KvView view = route.machine.view();
             return view.isReplaced() ? new Result.Lost("the state of this node is being replaced")
                 : new Result.Answered(look.at(view, readIndex));
         }
@@ -154,7 +158,7 @@ final class LocalRoute implements Route {
             return result;
         }
 
-        /** @param code what the engine returned when the question was offered */
+        /** Takes what the engine returned when the question was offered. */
         final void taken(int code) {
             switch (code) {
                 case RaftNode.ACCEPTED -> {
@@ -184,7 +188,7 @@ final class LocalRoute implements Route {
         private final GrowthGate gate;
         private final long growth;
 
-        /** @param growth what {@code gate} admitted */
+        /** Holds the growth that {@code gate} admitted until the write is settled. */
         Write(GrowthGate gate, long growth) {
             this.gate = gate;
             this.growth = growth;
@@ -219,8 +223,14 @@ final class LocalRoute implements Route {
 
     /** Waits until the replica may be read; the answer is the read index. */
     static final class Permission extends Question implements ReadCompletion {
+        private final Reading reading;
+
+        Permission(Reading reading) {
+            this.reading = reading;
+        }
+
         void ask(Replica replica) {
-            taken(replica.offerRead(this));
+            taken(replica.offerRead(reading, this));
         }
 
         @Override

@@ -72,6 +72,7 @@ final class Pipeline {
     private final Route local;
     /** Likewise the replica in this process, where nothing may wait. */
     private final Route here;
+    private final ConnectionReads reads;
     private final SessionPool sessions;
     private final long requestDeadlineNs;
     private NodeSession session;
@@ -86,14 +87,15 @@ final class Pipeline {
     private boolean begun;
 
     Pipeline(Router router, SessionPool sessions, long requestDeadlineNs) {
-        this(router, router.local(), sessions, requestDeadlineNs);
+        this(router, new ConnectionReads(), null, sessions, requestDeadlineNs);
     }
 
-    /** @param here the replica in this process, for a thread that must not wait */
-    Pipeline(Router router, Route here, SessionPool sessions, long requestDeadlineNs) {
+    /** Makes the pipeline of a connection; {@code shared} asks for the reads of the thread that must not wait. */
+    Pipeline(Router router, ConnectionReads reads, SharedReads shared, SessionPool sessions, long requestDeadlineNs) {
         this.router = router;
-        this.local = router.local();
-        this.here = here;
+        this.local = router.local(reads);
+        this.here = router.local(reads, shared);
+        this.reads = reads;
         this.sessions = sessions;
         this.requestDeadlineNs = requestDeadlineNs;
     }
@@ -116,7 +118,7 @@ final class Pipeline {
                 }
             }
         }
-        if (asks && (direct || router.leadsHere())) {
+        if (asks && (direct || router.servesHere(reads.needed()))) {
             numberFrom(slots, 0);
             submit(here, slots, 0);
             here.flush();
@@ -241,7 +243,8 @@ final class Pipeline {
     }
 
     private Optional<Route> route() {
-        final Optional<Route> way = direct ? Optional.of(local) : router.toLeader(local, lookAnew, deadlineNs);
+        final Optional<Route> way = direct ? Optional.of(local)
+            : router.route(local, reads.needed(), lookAnew, deadlineNs);
         lookAnew = false;
         return way;
     }

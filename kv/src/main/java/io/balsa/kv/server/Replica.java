@@ -12,6 +12,7 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
@@ -22,6 +23,16 @@ public interface Replica {
     int offer(DirectBuffer buffer, int offset, int length, Completion<KvReply> completion);
 
     int offerRead(ReadCompletion completion);
+
+    /** By default only the leader answers, which satisfies every {@link Reading}. */
+    default int offerRead(Reading reading, ReadCompletion completion) {
+        return offerRead(completion);
+    }
+
+    /** As {@link RaftNode#age}. */
+    default Optional<Duration> age() {
+        return Optional.empty();
+    }
 
     RaftStatus status();
 
@@ -54,6 +65,16 @@ public interface Replica {
             @Override
             public int offerRead(ReadCompletion completion) {
                 return node.offerRead(completion);
+            }
+
+            @Override
+            public int offerRead(Reading reading, ReadCompletion completion) {
+                return node.offerRead(reading, completion);
+            }
+
+            @Override
+            public Optional<Duration> age() {
+                return node.age();
             }
 
             @Override

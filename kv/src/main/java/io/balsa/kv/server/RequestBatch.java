@@ -40,6 +40,10 @@ final class RequestBatch {
     private final List<RequestReader.RawRequest> held = new ArrayList<>();
     /** By position: requests whose answers the client does not read. */
     private final BitSet unanswered = new BitSet();
+    /** By position: questions for the age of the read before them, which is known when their turn comes. */
+    private final BitSet ages = new BitSet();
+    /** Was read, and begins the next batch. Or null. */
+    private RequestReader.RawRequest deferred;
     private Shape lastShape = Shape.AS_IT_IS;
     /** Asked last, and answered after everything else: it may have to wait. Or null. */
     private Request last;
@@ -107,14 +111,20 @@ final class RequestBatch {
         int lastWrite = -1;
         boolean more = true;
         collectedAll = false;
+        conversation.reads().beginBatch();
         while (more && slots.size() < MOST_REQUESTS && bytes < batchBytes) {
             final RequestReader.RawRequest raw = next();
             if (broken != null) {
                 more = false; // everything before it is answered first
             } else if (raw != null) {
+                final Request request = RequestParser.parse(raw);
+                if (!conversation.reads().admit(request)) {
+                    deferred = raw;
+                    break;
+                }
                 held.add(raw);
                 bytes += raw.bytes() + REQUEST_BYTES;
-                more = take(RequestParser.parse(raw));
+                more = take(request);
                 final Call call = slots.isEmpty() ? null : slots.getLast().call;
                 lastWrite = call != null && !(call instanceof Call.Look) ? slots.size() - 1 : lastWrite;
             } else if (readable) {
@@ -134,8 +144,10 @@ final class RequestBatch {
     }
 
     private RequestReader.RawRequest next() {
+        final RequestReader.RawRequest first = deferred;
+        deferred = null;
         try {
-            return requests.next();
+            return first != null ? first : requests.next();
         } catch (ProtocolException e) {
             broken = e;
             return null;
@@ -214,7 +226,12 @@ final class RequestBatch {
 
     private boolean accept(Control control) {
         switch (control) {
-            case STATUS, INFO -> last = control;
+            case STATUS, INFO, NODES -> last = control;
+            case AGE -> {
+                ages.set(slots.size());
+                slots.add(Slot.answered(KvReply.Ok.OK));
+                return true;
+            }
             case DIRECT -> {
                 becomesDirect = true;
                 slots.add(Slot.answered(KvReply.Ok.OK));
@@ -234,8 +251,9 @@ final class RequestBatch {
 
     /** Writes the answer to a request. @return false when the client must take something before there is more */
     boolean answer(int position, KvReply reply) throws IOException {
+        conversation.reads().answered(slots.get(position).call, reply);
         if (!unanswered.get(position)) {
-            write(position, reply);
+            write(position, ages.get(position) ? conversation.reads().lastAge() : reply);
         }
         return !socket.isCongested();
     }
@@ -264,6 +282,7 @@ final class RequestBatch {
     void clear() {
         slots.clear();
         unanswered.clear();
+        ages.clear();
         last = null;
         releaseHeld();
     }
@@ -275,6 +294,9 @@ final class RequestBatch {
 
     /** Nothing more will be read. */
     void close() {
+        if (deferred != null) {
+            held.add(deferred);
+        }
         releaseHeld();
         requests.close();
     }

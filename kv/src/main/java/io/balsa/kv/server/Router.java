@@ -8,6 +8,7 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.Reading;
 
 /** Finds who leads, and the way there. For any thread. */
 final class Router {
@@ -38,31 +39,42 @@ final class Router {
     }
 
     /** The replica in this process, whether it leads or not. */
-    Route local() {
-        return new LocalRoute(replica, machine, gate);
+    Route local(ConnectionReads reads) {
+        return new LocalRoute(replica, machine, gate, null, reads);
     }
 
     /** Likewise, for a thread that must not wait. */
-    Route local(SharedReads reads) {
-        return new LocalRoute(replica, machine, gate, reads);
+    Route local(ConnectionReads reads, SharedReads shared) {
+        return new LocalRoute(replica, machine, gate, shared, reads);
     }
 
-    /** Whether the replica in this process is believed to lead, as far as this is known without asking it. */
-    boolean leadsHere() {
+    /** Whether the replica in this process serves such a batch, as far as this is known without asking it. */
+    boolean servesHere(Reading reading) {
         final Seen last = seen;
-        return last != null && last.status.leaderId() == last.status.nodeId();
+        return last != null && serves(last.status, reading);
+    }
+
+    /** At level 1 the leader may be an older program, which tells its followers no read index. */
+    private static boolean serves(RaftStatus status, Reading reading) {
+        return status.leaderId() == status.nodeId() || reading.equals(Reading.STALE)
+            || (!reading.equals(Reading.LEADER) && status.members().membership().level() > 1);
+    }
+
+    /** Returns a status of the replica that is a few milliseconds old at most. May wait. */
+    RaftStatus recentStatus() {
+        return status(STATUS_AGE_NS);
     }
 
     /**
-     * The way to the leader, if one is known and can be reached.
+     * Returns the way to the node that serves a batch: this one, or the leader if it is known and can be reached.
      *
      * @param local this connection's way to the replica beside it
      * @param anew  the last way led nowhere: look again
      */
-    Optional<Route> toLeader(Route local, boolean anew, long deadlineNs) {
+    Optional<Route> route(Route local, Reading reading, boolean anew, long deadlineNs) {
         final RaftStatus status = anew ? status(0) : believed();
         // A node that stopped by itself says so, rather than be passed by: its operator must notice.
-        if (status.leaderId() == status.nodeId() || status.failure().isPresent()) {
+        if (serves(status, reading) || status.failure().isPresent()) {
             return Optional.of(local);
         }
         final Optional<HostPort> address = clientAddress(status);

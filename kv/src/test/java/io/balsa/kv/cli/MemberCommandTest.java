@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
-/** The commands about members and leader, as typed, to a cluster of one node. */
+/** The commands about members and leader, and reads at a member, as typed, to a cluster of one node. */
 @ResourceLock(Resources.SYSTEM_OUT)
 @ResourceLock(Resources.SYSTEM_ERR)
 @Timeout(60)
@@ -73,6 +73,21 @@ final class MemberCommandTest {
         assertRefused("is not host:port", "member", "add", "8", "somewhere");
         assertRefused("node 0 is a member already", "node", "--id", "0", "--dir", dir.resolve("new").toString(),
             "--resp-port", "0", "--raft", "127.0.0.1:9000", "--join", node.respAddress());
+    }
+
+    @Test
+    void aReadThatMayBeOldSaysSoBesideItsResult() {
+        assertEquals(ExitStatus.NEGATIVE, run("get", "--reads", "anywhere", "k"));
+        assertEquals("", text(err));
+        assertEquals(ExitStatus.OK, run("put", "k", "k"));
+        for (final String command : List.of("get", "mget", "scan")) {
+            for (final String how : List.of("2s", "stale")) {
+                assertEquals(ExitStatus.OK, run(command, "--reads", how, "k"));
+                assertEquals("k\n", text(out));
+                assertTrue(text(err).matches("balsa: read from a state at most \\d+ ms old\n"), text(err));
+            }
+        }
+        assertRefused("leader, anywhere, stale or a time", "get", "--reads", "fresh", "k");
     }
 
     private void assertRefused(String why, String... arguments) {

@@ -1,0 +1,87 @@
+package io.balsa.kv.client;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.store.KvReply;
+
+/** Keeps the addresses at which a client looks for its group: those it was given, and the members that nodes name. */
+final class KnownNodes {
+    private static final List<byte[]> NODES = List.of("BALSA.NODES".getBytes(StandardCharsets.US_ASCII));
+    private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REFRESH_IN_TROUBLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final List<HostPort> given;
+    private final Set<HostPort> members = new LinkedHashSet<>();
+    private boolean asked;
+    private long askedNs;
+
+    KnownNodes(List<HostPort> given) {
+        if (given.isEmpty()) {
+            throw new IllegalArgumentException("no address of a node");
+        }
+        this.given = given;
+    }
+
+    HostPort first() {
+        return given.getFirst();
+    }
+
+    /**
+     * Returns the address to try after this one.
+     *
+     * @param widely whether to include given addresses that no member has: each costs a timeout if its machine is gone
+     */
+    HostPort after(HostPort last, boolean widely) {
+        final Set<HostPort> distinct = new LinkedHashSet<>(given);
+        if (!widely && !members.isEmpty()) {
+            distinct.retainAll(members);
+        }
+        distinct.addAll(members);
+        final List<HostPort> candidates = new ArrayList<>(distinct);
+        return candidates.get((candidates.indexOf(last) + 1) % candidates.size());
+    }
+
+    /** Whether a node that has just served or refused a call should be asked for the members. */
+    boolean isDue(boolean served, long nowNs) {
+        return !asked || nowNs - askedNs >= (served ? REFRESH_NS : REFRESH_IN_TROUBLE_NS);
+    }
+
+    /**
+     * Asks a node for the other members.
+     *
+     * @param served whether it has just served a call; a node that refused may lag behind, and can only add addresses
+     */
+    void refresh(RespConnection connection, HostPort node, boolean served, long nowNs, long deadlineNs)
+        throws IOException {
+        asked = true;
+        askedNs = nowNs;
+        connection.send(NODES);
+        connection.flush();
+        if (connection.receive(deadlineNs) instanceof KvReply.Values(List<byte[]> others) && !others.isEmpty()) {
+            final List<HostPort> named = new ArrayList<>(List.of(node));
+            for (final byte[] other : others) {
+                named.add(parse(other));
+            }
+            if (served) {
+                members.retainAll(named);
+            }
+            members.addAll(named);
+        }
+    }
+
+    private static HostPort parse(byte[] address) throws IOException {
+        try {
+            return HostPort.parse(address == null ? "" : new String(address, StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("BALSA.NODES: " + e.getMessage(), e);
+        }
+    }
+}

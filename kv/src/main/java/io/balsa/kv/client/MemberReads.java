@@ -1,0 +1,83 @@
+package io.balsa.kv.client;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.ReadingWords;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.store.KvReply;
+import io.balsa.raft.Reading;
+
+/**
+ * Makes a client's reads as its {@link Reading} says. Reads that any member serves have a connection of their own,
+ * which stays with its node while writes follow the leader. One call at a time.
+ */
+public final class MemberReads implements AutoCloseable {
+    private static final List<byte[]> AGE = List.of("BALSA.AGE".getBytes(StandardCharsets.US_ASCII));
+
+    private final ClientCalls leader;
+    private final ClientCalls member;
+    private Reading reading = Reading.LEADER;
+    private boolean hasWritten;
+    /** The connection whose node is known to hold all writes of this client. Or null. */
+    private RespConnection caughtUp;
+    private long ageMs = ReadingWords.UNKNOWN_AGE;
+
+    public MemberReads(ClientCalls leader) {
+        this.leader = leader;
+        this.member = leader.sibling(this::exchange);
+    }
+
+    public void choose(Reading chosen) {
+        reading = chosen;
+    }
+
+    /** Notes a write of this client, which reads of a bounded age must show. */
+    public void writing() {
+        hasWritten = true;
+        caughtUp = null;
+    }
+
+    public KvReply read(Call.Look look) {
+        ageMs = ReadingWords.UNKNOWN_AGE;
+        if (!reading.equals(Reading.LEADER)) {
+            return member.read(look);
+        }
+        final KvReply reply = leader.read(look);
+        ageMs = 0;
+        return reply;
+    }
+
+    /** Returns how old the last read may have been. */
+    public Optional<Duration> age() {
+        return ageMs < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMs));
+    }
+
+    /** An older program refuses the two commands around the read, and serves the read only if it leads. */
+    private KvReply exchange(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
+        final boolean catchesUp = hasWritten && connection != caughtUp && reading.maxAge().isPresent();
+        connection.send(ReadingWords.command(catchesUp ? Reading.ANYWHERE : reading));
+        connection.send(words);
+        connection.send(AGE);
+        connection.flush();
+        final boolean switched = connection.receive(deadlineNs).equals(KvReply.Ok.OK);
+        final KvReply reply = connection.receive(deadlineNs);
+        final KvReply age = connection.receive(deadlineNs);
+        if (!(reply instanceof KvReply.Failure)) {
+            ageMs = age instanceof KvReply.Int(long millis) ? millis : switched ? ReadingWords.UNKNOWN_AGE : 0;
+            if (catchesUp) {
+                caughtUp = connection;
+            }
+        }
+        return reply;
+    }
+
+    @Override
+    public void close() {
+        member.close();
+    }
+}

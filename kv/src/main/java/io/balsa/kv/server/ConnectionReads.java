@@ -1,0 +1,99 @@
+package io.balsa.kv.server;
+
+import java.time.Duration;
+
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.ReadingWords;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.store.KvReply;
+import io.balsa.raft.Reading;
+
+/**
+ * Keeps how one connection reads, and how old its last read was.
+ *
+ * <p>A batch is either for the leader, or holds only reads that this node serves in one way. It begins when the batch
+ * before is answered, which orders the reads at this node with the connection's writes at the leader. Not for several
+ * threads.
+ */
+final class ConnectionReads {
+    private Reading chosen = Reading.LEADER;
+    /** Null until the batch holds a request for the store. */
+    private Reading ofBatch;
+    /** Whether the state of this node may lack a write of this connection. */
+    private boolean behindOwnWrites;
+    /** Whether this node has served the read whose answer comes next, and from how old a state. */
+    private boolean servedHere;
+    private long servedAgeMs;
+    private long lastAgeMs = ReadingWords.UNKNOWN_AGE;
+
+    Reading chosen() {
+        return chosen;
+    }
+
+    void choose(Reading reading) {
+        chosen = reading;
+    }
+
+    void beginBatch() {
+        ofBatch = null;
+    }
+
+    /** Counts a request into the batch. Returns false when it must wait for the next one. */
+    boolean admit(Request request) {
+        return switch (request) {
+            case Request.Plain(Call call) ->
+                admit(call instanceof Call.Look && !(call instanceof Call.ReadIndex) ? chosen : Reading.LEADER);
+            case Request.Keys keys -> admit(chosen);
+            case Request.Scan scan -> admit(chosen);
+            case Request.InSession inSession -> admit(Reading.LEADER);
+            default -> true;
+        };
+    }
+
+    private boolean admit(Reading reading) {
+        if (ofBatch == null) {
+            ofBatch = reading;
+        }
+        return ofBatch.equals(reading);
+    }
+
+    /** Returns what the reads of this batch ask of the replica. */
+    Reading needed() {
+        if (ofBatch == null) {
+            return Reading.LEADER;
+        }
+        return behindOwnWrites && ofBatch.maxAge().isPresent() ? Reading.ANYWHERE : ofBatch;
+    }
+
+    /** Notes the age of the replica's state. Called before the state is read: it can only become newer. */
+    void serving(Reading reading, Replica replica) {
+        servedHere = true;
+        if (reading.equals(Reading.LEADER) || reading.equals(Reading.ANYWHERE)) {
+            servedAgeMs = 0;
+            return;
+        }
+        final long boundMs = reading.maxAge().map(Duration::toMillis).orElse(Long.MAX_VALUE);
+        final long ageMs = Math.min(boundMs, replica.age().map(age -> age.toMillis() + 1).orElse(Long.MAX_VALUE));
+        servedAgeMs = ageMs == Long.MAX_VALUE ? ReadingWords.UNKNOWN_AGE : ageMs;
+    }
+
+    /** Notes the answer to a call, in the order of the connection. */
+    void answered(Call call, KvReply reply) {
+        if (call instanceof Call.Update update && !update.command().isRead()) {
+            behindOwnWrites = true;
+        } else if (call instanceof Call.Update || call instanceof Call.Look) {
+            final long ageMs = servedHere ? servedAgeMs : 0;
+            lastAgeMs = reply instanceof KvReply.Failure ? ReadingWords.UNKNOWN_AGE : ageMs;
+            // A read for the leader may have been confirmed before the writes of its own batch.
+            if (servedHere && lastAgeMs == 0 && !Reading.LEADER.equals(ofBatch)) {
+                behindOwnWrites = false;
+            }
+        }
+        servedHere = false;
+    }
+
+    /** Returns the answer to {@code BALSA.AGE}. */
+    KvReply lastAge() {
+        return new KvReply.Int(lastAgeMs);
+    }
+}
