@@ -490,6 +490,15 @@
       </properties>
     </profile>
     <profile>
+      <!-- the fuzzers alone, with more inputs: -Pfuzz verify -Dfuzz.times=N -Dfuzz.seed=N -->
+      <id>fuzz</id>
+      <properties>
+        <test.jvm>-XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Dfuzz.times=${fuzz.times}</test.jvm>
+        <test.groups>fuzz</test.groups>
+        <fuzz.times>100</fuzz.times>
+      </properties>
+    </profile>
+    <profile>
       <!-- the planted pitfalls that are not classic: -Pmutants verify -->
       <id>mutants</id>
       <properties>

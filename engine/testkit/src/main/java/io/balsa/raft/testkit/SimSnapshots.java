@@ -17,6 +17,7 @@ import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -173,7 +174,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     /** Whether all bytes are there of what is on its way in. */
     public synchronized boolean isAllThere() {
-        return incoming != null && incoming.position == incoming.bytes.length;
+        return incoming != null && incoming.position == incoming.snapshot.length();
     }
 
     /** How many came in whole. */
@@ -246,12 +247,11 @@ public final class SimSnapshots implements SnapshotStore {
 
     private final class Incoming implements Receiving {
         private final Snapshot snapshot;
-        private final byte[] bytes;
+        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         private int position;
 
         private Incoming(Snapshot snapshot) {
             this.snapshot = snapshot;
-            bytes = new byte[Math.toIntExact(snapshot.length())];
         }
 
         @Override
@@ -262,11 +262,11 @@ public final class SimSnapshots implements SnapshotStore {
         @Override
         public void write(DirectBuffer source, int offset, int length) {
             requireGoingOn();
-            if (length > bytes.length - position) {
+            if (length > snapshot.length() - position) {
                 throw new IllegalArgumentException(length + " bytes after " + position + " of a snapshot of "
-                    + bytes.length);
+                    + snapshot.length());
             }
-            source.getBytes(offset, bytes, position, length);
+            bytes.putBytes(position, source, offset, length);
             position += length;
         }
 
@@ -274,10 +274,10 @@ public final class SimSnapshots implements SnapshotStore {
         public boolean complete() {
             requireGoingOn();
             discard();
-            if (position != bytes.length || bytes.length < Stored.FIXED) {
+            if (position != snapshot.length() || position < Stored.FIXED) {
                 return false;
             }
-            final Stored received = Stored.of(bytes);
+            final Stored received = Stored.of(Arrays.copyOf(bytes.byteArray(), position));
             if (!received.snapshot.equals(snapshot)) {
                 return false;
             }
