@@ -1,5 +1,8 @@
 package io.balsa.raft;
 
+import java.util.Arrays;
+
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -9,6 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * nothing, sends all of them again.
  */
 final class PartAssembly {
+    /** Grows with the bytes that arrive, whatever length they announce. */
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);
     private int from;
     private long term;
@@ -26,14 +30,14 @@ final class PartAssembly {
             index = entryIndex;
             length = commandLength;
             assembled = 0;
-            if (buffer.capacity() < commandLength) {
-                buffer.wrap(new byte[commandLength]);
-            }
         } else if (another || partOffset != assembled) {
             return false;
         }
         if (partLength > length - assembled) {
             return false;
+        }
+        if (buffer.capacity() < assembled + partLength) {
+            buffer.wrap(Arrays.copyOf(buffer.byteArray(), BitUtil.findNextPositivePowerOfTwo(assembled + partLength)));
         }
         buffer.putBytes(assembled, source, offset, partLength);
         assembled += partLength;

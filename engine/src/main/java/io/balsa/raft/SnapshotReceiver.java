@@ -6,7 +6,7 @@ import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.ExpandableArrayBuffer;
 
 /**
  * The follower's side of InstallSnapshot (Figure 13): gathers the bytes, has them written beside the loop, and tells
@@ -14,6 +14,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * and when another leader goes on with the same one.
  */
 final class SnapshotReceiver {
+    private static final int MOST_BUFFERED = 2 * SnapshotSender.WINDOW;
+
     private final RaftCore core;
     private final Outbox outbox;
     private final Links links;
@@ -34,9 +36,9 @@ final class SnapshotReceiver {
     private long received;
     /** How much of that the store has taken: the rest is in the buffers here. */
     private long written;
-    // One buffer fills while the other is written; each takes all that a sender may have ahead.
-    private UnsafeBuffer filling = new UnsafeBuffer(0, 0);
-    private UnsafeBuffer spare = new UnsafeBuffer(0, 0);
+    // One buffer fills while the other is written; each grows to take all that a sender may have ahead.
+    private ExpandableArrayBuffer filling = new ExpandableArrayBuffer();
+    private ExpandableArrayBuffer spare = new ExpandableArrayBuffer();
     private int filled;
     private boolean writing;
     /** Is on the disk, and not installed yet; null nearly always. */
@@ -98,10 +100,6 @@ final class SnapshotReceiver {
         wantedTerm = term;
         incoming = null;
         filled = 0;
-        if (filling.capacity() == 0) {
-            filling = new UnsafeBuffer(new byte[2 * SnapshotSender.WINDOW]);
-            spare = new UnsafeBuffer(new byte[2 * SnapshotSender.WINDOW]);
-        }
         lane.run(() -> store.receive(snapshot), ready -> {
             if (thisAttempt == attempt) {
                 incoming = ready;
@@ -113,7 +111,7 @@ final class SnapshotReceiver {
     }
 
     private void take(DirectBuffer bytes, int offset, int length) {
-        if (filled + length > filling.capacity() || received + length > wanted.length()) {
+        if (filled + length > MOST_BUFFERED || received + length > wanted.length()) {
             return; // more than was asked for: as good as lost on the way
         }
         filling.putBytes(filled, bytes, offset, length);
@@ -131,7 +129,7 @@ final class SnapshotReceiver {
         final long thisAttempt = attempt;
         final Snapshot snapshot = wanted;
         final SnapshotStore.Receiving into = incoming;
-        final UnsafeBuffer block = filling;
+        final ExpandableArrayBuffer block = filling;
         final int length = filled;
         filling = spare;
         spare = block;
@@ -242,8 +240,8 @@ final class SnapshotReceiver {
             wanted = null;
             incoming = null;
             filled = 0;
-            filling = new UnsafeBuffer(0, 0);
-            spare = new UnsafeBuffer(0, 0);
+            filling = new ExpandableArrayBuffer();
+            spare = new ExpandableArrayBuffer();
         }
     }
 
