@@ -71,21 +71,23 @@ final class Greetings {
         return configurations.newestIndex() > 0 || core.belonging().asksToJoin();
     }
 
-    /** Reads the fixed part of a greeting; false where any part of it is cut short. */
+    /** Reads the fixed part of a greeting; false where any part of it is cut short or out of range. */
     private boolean isWhole(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
         if (header.blockLength() < leastBlockLength(header.version())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             return false;
         }
-        hello.wrapAndApplyHeader(buffer, offset, header);
+        if (!FieldRanges.hold(hello.wrapAndApplyHeader(buffer, offset, header))) {
+            return false;
+        }
         final int end = offset + length;
         final int advertisedEnd = endOfText(buffer, hello.limit(), end);
         if (header.version() < HelloDecoder.speaksSinceVersion()) {
             return advertisedEnd <= end;
         }
-        final int votersEnd = endOfBytes(buffer, endOfText(buffer, advertisedEnd, end), end);
+        final int votersEnd = endOfBytes(buffer, endOfAddress(buffer, advertisedEnd, end), end);
         return votersEnd <= end
-            && (header.version() < HelloDecoder.leaderAtSinceVersion() || endOfText(buffer, votersEnd, end) <= end);
+            && (header.version() < HelloDecoder.leaderAtSinceVersion() || endOfAddress(buffer, votersEnd, end) <= end);
     }
 
     /** The fixed part of a greeting in this version is at least so long. */
@@ -101,6 +103,14 @@ final class Greetings {
     private static int endOfText(DirectBuffer buffer, int at, int end) {
         return at + HelloDecoder.advertisedHeaderLength() > end ? end + 1
             : at + HelloDecoder.advertisedHeaderLength() + (buffer.getShort(at, ByteOrder.LITTLE_ENDIAN) & 0xFFFF);
+    }
+
+    /** Beyond {@code end} where the address is cut short, or too long for a configuration. */
+    private static int endOfAddress(DirectBuffer buffer, int at, int end) {
+        final int begin = at + HelloDecoder.atHeaderLength();
+        final int textEnd = endOfText(buffer, at, end);
+        return textEnd <= end && Membership.holdsAddress(buffer.getStringWithoutLengthUtf8(begin, textEnd - begin))
+            ? textEnd : end + 1;
     }
 
     /** Beyond {@code end} where the bytes are cut short. */

@@ -29,7 +29,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Decodes frames into inputs of the core. A frame that does not fit (another cluster, another node, a former run of
- * either side, an unknown layout) is dropped and counted: what it says is not for us, or no longer.
+ * either side, an unknown layout, a length or value out of range) is dropped and counted before the core sees it.
  */
 final class Inbox implements Transport.FrameHandler {
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
@@ -130,6 +130,8 @@ final class Inbox implements Transport.FrameHandler {
         } else if (!links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
             greet(); // so that a peer that restarted, or took us for our former run, learns better
+        } else if (!wrapAndCheck(buffer, offset)) {
+            dropped++;
         } else {
             links.heard(row, nowNs);
             dispatch(buffer, offset, offset + length);
@@ -157,13 +159,31 @@ final class Inbox implements Transport.FrameHandler {
         };
     }
 
+    /** Wraps the decoder of a message that has {@link FieldRanges}, and returns whether they hold. */
+    private boolean wrapAndCheck(DirectBuffer buffer, int at) {
+        return switch (header.templateId()) {
+            case AppendEntriesDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(appendEntries.wrapAndApplyHeader(buffer, at, header));
+            case AppendResultDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(appendResult.wrapAndApplyHeader(buffer, at, header));
+            case AppendPartDecoder.TEMPLATE_ID -> FieldRanges.hold(appendPart.wrapAndApplyHeader(buffer, at, header));
+            case RequestVoteDecoder.TEMPLATE_ID -> FieldRanges.hold(requestVote.wrapAndApplyHeader(buffer, at, header));
+            case VoteDecoder.TEMPLATE_ID -> FieldRanges.hold(vote.wrapAndApplyHeader(buffer, at, header));
+            case InstallSnapshotDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(installSnapshot.wrapAndApplyHeader(buffer, at, header));
+            case SnapshotResultDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(snapshotResult.wrapAndApplyHeader(buffer, at, header));
+            case ReadmissionDecoder.TEMPLATE_ID -> FieldRanges.hold(readmission.wrapAndApplyHeader(buffer, at, header));
+            default -> true;
+        };
+    }
+
     private void dispatch(DirectBuffer buffer, int offset, int end) {
         switch (header.templateId()) {
-            case AppendEntriesDecoder.TEMPLATE_ID -> onAppendEntries(buffer, offset, end);
-            case AppendResultDecoder.TEMPLATE_ID -> onAppendResult(buffer, offset, end);
-            case AppendPartDecoder.TEMPLATE_ID -> onAppendPart(buffer, offset, end);
+            case AppendEntriesDecoder.TEMPLATE_ID -> onAppendEntries(buffer, end);
+            case AppendResultDecoder.TEMPLATE_ID -> onAppendResult(end);
+            case AppendPartDecoder.TEMPLATE_ID -> onAppendPart(buffer, end);
             case RequestVoteDecoder.TEMPLATE_ID -> {
-                requestVote.wrapAndApplyHeader(buffer, offset, header);
                 if (requestVote.preVote() == BooleanType.NO) { // else the term is one that it is not in
                     links.promises(row, requestVote.term(), 0);
                 }
@@ -175,7 +195,6 @@ final class Inbox implements Transport.FrameHandler {
                 }
             }
             case VoteDecoder.TEMPLATE_ID -> {
-                vote.wrapAndApplyHeader(buffer, offset, header);
                 if (vote.preVote() == BooleanType.NO) {
                     links.promises(row, vote.term(), 0);
                 }
@@ -187,15 +206,13 @@ final class Inbox implements Transport.FrameHandler {
                 core.onTimeoutNow(envelope.from(), timeoutNow.term(), timeoutNow.lastLogIndex(),
                     timeoutNow.lastLogTerm(), nowNs);
             }
-            case InstallSnapshotDecoder.TEMPLATE_ID -> onInstallSnapshot(buffer, offset, end);
+            case InstallSnapshotDecoder.TEMPLATE_ID -> onInstallSnapshot(buffer, end);
             case SnapshotResultDecoder.TEMPLATE_ID -> {
-                snapshotResult.wrapAndApplyHeader(buffer, offset, header);
                 core.onSnapshotResult(envelope.from(), snapshotResult.term(), nowNs);
                 sender.onResult(links.rowOf(envelope.from()), snapshotResult.lastIncludedIndex(),
                     snapshotResult.contentHash(), snapshotResult.position(), snapshotResult.written(), nowNs);
             }
             case ReadmissionDecoder.TEMPLATE_ID -> {
-                readmission.wrapAndApplyHeader(buffer, offset, header);
                 core.onReadmission(envelope.from(), readmission.term(), readmission.confirmedIndex(), nowNs);
             }
             case ReadQuestionDecoder.TEMPLATE_ID -> {
@@ -224,8 +241,7 @@ final class Inbox implements Transport.FrameHandler {
             && requestVote.admits() == storage.identity().storeId();
     }
 
-    private void onInstallSnapshot(DirectBuffer buffer, int offset, int end) {
-        installSnapshot.wrapAndApplyHeader(buffer, offset, header);
+    private void onInstallSnapshot(DirectBuffer buffer, int end) {
         final int bytesOffset = installSnapshot.limit() + InstallSnapshotDecoder.bytesHeaderLength();
         final int length = bytesOffset <= end ? installSnapshot.bytesLength() : -1;
         if (length < 0 || length > end - bytesOffset) {
@@ -244,8 +260,7 @@ final class Inbox implements Transport.FrameHandler {
         }
     }
 
-    private void onAppendEntries(DirectBuffer buffer, int offset, int end) {
-        appendEntries.wrapAndApplyHeader(buffer, offset, header);
+    private void onAppendEntries(DirectBuffer buffer, int end) {
         received.clear(buffer);
         if (appendEntries.limit() + AppendEntriesDecoder.EntriesDecoder.HEADER_SIZE > end) {
             dropped++;
@@ -256,6 +271,7 @@ final class Inbox implements Transport.FrameHandler {
             dropped++;
             return;
         }
+        long termBefore = appendEntries.prevLogTerm();
         while (entries.hasNext()) {
             entries.next();
             final int commandOffset = appendEntries.limit() + AppendEntriesDecoder.EntriesDecoder.commandHeaderLength();
@@ -264,7 +280,14 @@ final class Inbox implements Transport.FrameHandler {
                 dropped++;
                 return;
             }
-            received.add(entries.entryTerm(), entries.kind(), commandOffset, commandLength);
+            final long term = entries.entryTerm();
+            if (commandLength > log.maxCommandLength()
+                || !FieldRanges.isEntry(termBefore, term, appendEntries.term(), entries.kind(), commandLength)) {
+                dropped++;
+                return;
+            }
+            termBefore = term;
+            received.add(term, entries.kind(), commandOffset, commandLength);
             entries.skipCommand();
         }
         links.promises(row, appendEntries.term(), appendEntries.durableIndex());
@@ -273,8 +296,7 @@ final class Inbox implements Transport.FrameHandler {
             appendEntries.leaderCommit());
     }
 
-    private void onAppendPart(DirectBuffer buffer, int offset, int end) {
-        appendPart.wrapAndApplyHeader(buffer, offset, header);
+    private void onAppendPart(DirectBuffer buffer, int end) {
         final int partOffset = appendPart.limit() + AppendPartDecoder.partHeaderLength();
         final int partLength = partOffset <= end ? appendPart.partLength() : -1;
         if (partLength < 0 || partLength > end - partOffset || appendPart.commandLength() > log.maxCommandLength()) {
@@ -300,9 +322,8 @@ final class Inbox implements Transport.FrameHandler {
         core.onAppendEntries(envelope.from(), term, round, prevLogIndex, prevLogTerm, leaderCommit, entries, nowNs);
     }
 
-    private void onAppendResult(DirectBuffer buffer, int offset, int end) {
-        appendResult.wrapAndApplyHeader(buffer, offset, header);
-        if (appendResult.limit() + AppendResultDecoder.RunsDecoder.HEADER_SIZE > end) {
+    private void onAppendResult(int end) {
+        if (!readRuns(end)) {
             dropped++;
             return;
         }
@@ -317,28 +338,37 @@ final class Inbox implements Transport.FrameHandler {
                 appendResult.verifiedIndex(), voter, nowNs);
             return;
         }
-        final AppendResultDecoder.RunsDecoder group = appendResult.runs();
-        if (group.actingBlockLength() < AppendResultDecoder.RunsDecoder.sbeBlockLength()
-            || appendResult.limit() + group.count() * group.actingBlockLength() > end) {
-            dropped++;
-            return;
-        }
-        runs.read(group);
         core.onAppendRejection(envelope.from(), appendResult.term(), appendResult.round(),
             appendResult.prevLogIndex(), appendResult.lastLogIndex(), runs, voter, nowNs);
     }
 
-    /** The runs of the rejection now being handled. */
+    /** Returns false where the frame ends before its runs do. */
+    private boolean readRuns(int end) {
+        if (appendResult.limit() + AppendResultDecoder.RunsDecoder.HEADER_SIZE > end) {
+            return false;
+        }
+        final AppendResultDecoder.RunsDecoder group = appendResult.runs();
+        if (group.actingBlockLength() < AppendResultDecoder.RunsDecoder.sbeBlockLength()
+            || (long) group.count() * group.actingBlockLength() > end - appendResult.limit()) {
+            return false;
+        }
+        runs.read(group);
+        return true;
+    }
+
+    /** The newest runs of the rejection now being handled. */
     private static final class ReceivedRuns implements TermRuns {
-        private long[] term = new long[64];
-        private long[] firstIndex = new long[64];
+        /** As many as a follower shows. The leader walks its own runs for each. */
+        private static final int MOST = 64;
+
+        private final long[] term = new long[MOST];
+        private final long[] firstIndex = new long[MOST];
         private int count;
 
         void read(AppendResultDecoder.RunsDecoder group) {
             count = 0;
-            if (group.count() > term.length) {
-                term = new long[group.count()];
-                firstIndex = new long[group.count()];
+            for (int older = group.count() - MOST; older > 0; older--) {
+                group.next();
             }
             while (group.hasNext()) {
                 group.next();

@@ -64,7 +64,7 @@ public record Membership(int level, List<Member> members) {
     public record Member(int id, boolean votes, boolean voted, boolean willVote, long store, String address) {
         public Member {
             require(id >= 0 && id <= 0xFFFF, "member ids are 0 to 65535, not " + id);
-            require(address.getBytes(StandardCharsets.UTF_8).length <= LONGEST_ADDRESS,
+            require(holdsAddress(address),
                 "the address of member " + id + " has more than " + LONGEST_ADDRESS + " bytes: " + address);
         }
 
@@ -94,6 +94,11 @@ public record Membership(int level, List<Member> members) {
      * @param index of the entry of the log; 0 for those that the group was founded with
      */
     public record Entry(long index, Membership membership) {
+    }
+
+    /** Returns whether this address is short enough for a member: 255 bytes of UTF-8. */
+    public static boolean holdsAddress(String address) {
+        return address.getBytes(StandardCharsets.UTF_8).length <= LONGEST_ADDRESS;
     }
 
     /** Returns this member, if it is one. */
@@ -149,12 +154,13 @@ public record Membership(int level, List<Member> members) {
     private static Membership decodeSound(DirectBuffer bytes, int offset, int length) {
         final int level = bytes.getByte(offset + 1) & 0xFF;
         final int count = bytes.getShort(offset + 2, ORDER) & 0xFFFF;
+        require(count <= MOST_MEMBERS, "members: at most " + MOST_MEMBERS + ", not " + count);
         final List<Member> members = new ArrayList<>();
         int at = offset + HEADER;
         for (int i = 0; i < count; i++) {
             requireWhole(offset + length - at >= FIXED_MEMBER);
             final int addressLength = bytes.getShort(at + 11, ORDER) & 0xFFFF;
-            requireWhole(offset + length - at - FIXED_MEMBER >= addressLength);
+            requireWhole(addressLength <= Math.min(LONGEST_ADDRESS, offset + length - at - FIXED_MEMBER));
             final int roles = bytes.getByte(at + 2);
             members.add(new Member(bytes.getShort(at, ORDER) & 0xFFFF, (roles & VOTES) != 0, (roles & VOTED) != 0,
                 (roles & WILL_VOTE) != 0, bytes.getLong(at + 3, ORDER),

@@ -1,0 +1,146 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.Future;
+
+import io.balsa.raft.core.Role;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.Wish;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Runs node 1 of three on frames that a test gives it, each in a buffer that ends where the frame does. */
+final class FedNode implements Transport {
+    static final int MAX_COMMAND = 1024;
+
+    private static final RaftConfig CONFIG = RaftConfig.builder(1, List.of(1, 2, 3)).maxCommandBytes(MAX_COMMAND)
+        .windowBytes(64 << 10).proposalBytes(16 << 10).maxPending(8).stateHashEvery(2).keepLogBytes(0).build();
+    private static final List<byte[]> HELLO_2 = new ScriptedPeer(2).hello(Wish.NOTHING, BooleanType.NO, "b");
+    private static final List<byte[]> HELLO_3 = new ScriptedPeer(3).hello(Wish.NOTHING, BooleanType.NO, "c");
+    private static final List<byte[]> VOTES = new ScriptedPeer(2).says(out -> {
+        out.vote(0, 1, true, true);
+        out.vote(0, 1, true, false);
+    });
+
+    private final Queue<byte[]> inbound = new ArrayDeque<>();
+    private final Map<Integer, String> addresses = new HashMap<>(Map.of(1, "a"));
+    private final MemoryStorage storage = new MemoryStorage(1, new RingLog(64, MAX_COMMAND)).reopenedAtLevel(2);
+    private final RaftAgent<Long> agent;
+    private long nowNs;
+
+    /** Starts a follower with an empty log that knows both peers. */
+    FedNode() {
+        agent = new RaftAgent<>(CONFIG, storage, this, new Ledger(0), Runnable::run, new SplittableRandom(1), 0);
+        feed(HELLO_2);
+        feed(HELLO_3);
+    }
+
+    /** Returns the leader of term 1. Node 2 lacks its last two entries, node 3 needs its snapshot. */
+    static FedNode leader() {
+        final FedNode node = new FedNode();
+        while (node.status().role() == Role.FOLLOWER) {
+            node.cycle(CONFIG.heartbeatInterval().toNanos());
+        }
+        node.feed(VOTES);
+        node.feed(HELLO_3);
+        final ScriptedPeer follower = new ScriptedPeer(2);
+        for (int i = 0; i < 2; i++) {
+            AgentGroup.offer(node.agent, 1, 8);
+            node.settle();
+            final long last = node.status().lastIndex();
+            node.feed(follower.says(out -> out.appendSuccess(0, 1, 0, last, last)));
+        }
+        final Future<Long> snapshot = node.agent.takeSnapshot();
+        AgentGroup.offer(node.agent, 2, 8);
+        node.settle();
+        assertEquals(Role.LEADER, node.status().role());
+        assertEquals(Future.State.SUCCESS, snapshot.state());
+        assertEquals(2, node.storage.snapshots.membersOf(node.snapshot()).orElseThrow().membership().level());
+        return node;
+    }
+
+    /** Delivers the frames, lets time pass, and returns whether the node took them all. */
+    boolean takes(List<byte[]> frames) {
+        final long dropped = status().framesDropped();
+        feed(frames);
+        settle();
+        return status().framesDropped() == dropped;
+    }
+
+    RaftStatus status() {
+        return agent.status();
+    }
+
+    Snapshot snapshot() {
+        return storage.snapshots.newest().orElseThrow();
+    }
+
+    private void feed(List<byte[]> frames) {
+        for (final byte[] frame : frames) {
+            inbound.add(frame);
+            cycle(100_000);
+            cycle(100_000);
+        }
+    }
+
+    private void settle() {
+        for (int i = 0; i < 4; i++) {
+            cycle(CONFIG.heartbeatInterval().toNanos() / 4);
+        }
+    }
+
+    private void cycle(long ns) {
+        nowNs += ns;
+        agent.doWork(nowNs);
+    }
+
+    @Override
+    public boolean locate(int peer, String address) {
+        addresses.put(peer, address);
+        return true;
+    }
+
+    @Override
+    public String addressOf(int peer) {
+        return addresses.getOrDefault(peer, "");
+    }
+
+    @Override
+    public int maxFrameLength(int stream) {
+        return 4096;
+    }
+
+    @Override
+    public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
+        return ACCEPTED;
+    }
+
+    @Override
+    public int poll(FrameHandler handler, int limit) {
+        if (inbound.isEmpty()) {
+            return 0;
+        }
+        final byte[] frame = inbound.remove();
+        handler.onFrame(new UnsafeBuffer(frame), 0, frame.length);
+        return 1;
+    }
+
+    @Override
+    public int doWork() {
+        return 0;
+    }
+
+    @Override
+    public void close() {
+        inbound.clear();
+    }
+}
