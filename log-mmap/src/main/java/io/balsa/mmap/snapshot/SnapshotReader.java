@@ -36,7 +36,7 @@ public final class SnapshotReader extends InputStream {
     private final Summary summary;
     private final ByteBuffer chunkHeader = SnapshotFormat.buffer(SnapshotFormat.CHUNK_HEADER);
     /** On the heap: a client that fetches makes a reader each time, and what is off it goes with a collection only. */
-    private final ByteBuffer chunk = ByteBuffer.allocate(SnapshotFormat.CHUNK_BYTES).limit(0);
+    private final ByteBuffer chunk;
     private long position;
     private long chunks;
     private long stateBytes;
@@ -48,6 +48,7 @@ public final class SnapshotReader extends InputStream {
         this.disk = disk;
         this.remedy = remedy;
         this.length = channel.size();
+        chunk = ByteBuffer.allocate((int) Math.min(SnapshotFormat.CHUNK_BYTES, length)).limit(0);
         try {
             summary = readSummary();
         } catch (Damage damage) {
@@ -86,6 +87,10 @@ public final class SnapshotReader extends InputStream {
         requireKnownVersion(prefix);
         final ByteBuffer headerBytes = read(0, SnapshotFormat.buffer(SnapshotFormat.headerLength(prefix)));
         final Header header = SnapshotFormat.decodeHeader(headerBytes);
+        SnapshotFormat.requireEqual("length of the header", header.length(), headerBytes.limit());
+        if (header.index() < 0 || header.term() < 0) {
+            throw new Damage("ends with entry " + header.index() + " of term " + header.term() + ", which no log has");
+        }
         digest.header(headerBytes);
         position = Math.max(headerBytes.limit(), length - SnapshotFormat.FOOTER);
         final ByteBuffer footerBytes = read(position, SnapshotFormat.buffer(SnapshotFormat.FOOTER));
@@ -179,6 +184,9 @@ public final class SnapshotReader extends InputStream {
                 throw new Damage("length of the chunk: expected 1 to " + SnapshotFormat.CHUNK_BYTES + ", found "
                     + next);
             }
+            if (next > length) {
+                throw cutOff();
+            }
             read(position + SnapshotFormat.CHUNK_HEADER, chunk.clear().limit(next));
             SnapshotFormat.requireChecksum("chunk", chunkHeader.getInt(Integer.BYTES), digest.chunk(chunk));
             position += SnapshotFormat.CHUNK_HEADER + next;
@@ -202,7 +210,7 @@ public final class SnapshotReader extends InputStream {
         while (target.position() < end) {
             target.limit(Math.min(end, target.position() + READ_BYTES));
             if (read(target, from + target.position()) < 0) {
-                throw new Damage("ends after " + length + " bytes, in the middle of it");
+                throw cutOff();
             }
         }
         return target.flip();
@@ -216,6 +224,10 @@ public final class SnapshotReader extends InputStream {
         } catch (IOException e) {
             throw new IOException(file + " cannot be read at " + at + ": " + e, e);
         }
+    }
+
+    private Damage cutOff() {
+        return new Damage("ends after " + length + " bytes, in the middle of it");
     }
 
     private LogCorruptException corrupt(long offset, Damage damage) {
