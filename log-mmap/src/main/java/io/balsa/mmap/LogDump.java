@@ -132,6 +132,7 @@ public final class LogDump {
                 final int record = view.at(payload);
                 tell(payload, record(view.buffer(), record, tag));
                 needed |= header.templateId() == EntryDecoder.TEMPLATE_ID
+                    && RecordBodies.isWellFormed(view.buffer(), record)
                     && Records.entryIndex(view.buffer(), record) >= firstNeeded;
                 word = payload + (int) Records.recordLength(view.buffer(), record);
                 final int next = view.payloadFrom(word + 3 & ~3);
@@ -148,6 +149,9 @@ public final class LogDump {
         final String chain = String.format(Locale.ROOT, "record %d crc %08x prev %08x durable %d%s ",
             header.recordSeq(), header.crc32c(), header.prevCrc(), header.durableSeq(),
             (int) header.storeTag() == tag ? "" : " foreign");
+        if (!RecordBodies.isWellFormed(buffer, payload)) {
+            return chain + "kind " + header.templateId() + " with an impossible length or number";
+        }
         return chain + switch (header.templateId()) {
             case SegmentHeaderDecoder.TEMPLATE_ID -> segmentHeader(buffer, payload);
             case EntryDecoder.TEMPLATE_ID -> "entry index " + Records.entryIndex(buffer, payload) + " term "

@@ -31,8 +31,9 @@ import io.balsa.raft.spi.RaftException;
 final class MembersFile {
     private static final String NAME = "members";
     private static final String UNFINISHED_NAME = "members.new";
-    private static final String IDS = "\\d+(,\\d+)*\n";
-    private static final String ADDRESSES = "(\\d+=.*\n)+";
+    // Possessive: the matcher would recurse for every repetition that it may have to give back.
+    private static final String IDS = "\\d++(?:,\\d++)*+\n";
+    private static final String ADDRESSES = "(?:\\d{1,5}=.*+\n)++";
     private static final int LONGEST = 1 << 16;
 
     private MembersFile() {

@@ -61,7 +61,8 @@ final class ReadableMembers {
             final DirectBuffer buffer = segment.buffer();
             final int record = segment.at(payload);
             final int end = payload + (int) Records.recordLength(buffer, record);
-            if (Records.isEntry(buffer, record) && Records.entryKind(buffer, record) == RaftLog.CONFIGURATION
+            if (Records.isEntry(buffer, record) && RecordBodies.isWellFormed(buffer, record)
+                && Records.entryKind(buffer, record) == RaftLog.CONFIGURATION
                 && Records.entryIndex(buffer, record) > snapshotsIndex) {
                 // what was written later counts: where its index is lower, the one before was truncated
                 newest = Optional.of(Membership.decode(buffer, Records.commandOffset(record),

@@ -213,6 +213,7 @@ final class Rebuild {
     private void checkOwner(SegmentView view) {
         final int payload = view.firstPayload();
         if (payload != SegmentView.NONE && view.isRecord(payload)
+            && RecordBodies.isWellFormed(view.buffer(), view.at(payload))
             && Records.templateId(view.buffer(), view.at(payload)) == SegmentHeaderDecoder.TEMPLATE_ID) {
             final SegmentHeaderDecoder owner = new SegmentHeaderDecoder()
                 .wrapAndApplyHeader(view.buffer(), view.at(payload), new RecordHeaderDecoder());

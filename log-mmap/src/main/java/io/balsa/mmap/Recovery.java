@@ -299,6 +299,7 @@ final class Recovery {
                 + " version " + header.version() + ", this program reads schema " + RecordHeaderDecoder.SCHEMA_ID
                 + " up to version " + Records.CONFIGURATION_VERSION + "; start the program that wrote it");
         }
+        requirePossible(RecordBodies.isWellFormed(view.buffer(), view.at(payload)), payload);
         if (header.templateId() == SegmentHeaderDecoder.TEMPLATE_ID) {
             final SegmentHeaderDecoder owner = new SegmentHeaderDecoder()
                 .wrap(view.buffer(), view.at(payload) + Records.HEADER, header.blockLength(), header.version());
@@ -312,6 +313,13 @@ final class Recovery {
         }
     }
 
+    private void requirePossible(boolean holds, int payload) {
+        if (!holds) {
+            throw new LogCorruptException(view.file() + " at " + payload + ": record of kind " + header.templateId()
+                + " with an impossible length or number" + REBUILD);
+        }
+    }
+
     private void apply(int payload) {
         final DirectBuffer buffer = view.buffer();
         final int record = view.at(payload);
@@ -319,10 +327,12 @@ final class Recovery {
             case SegmentHeaderDecoder.TEMPLATE_ID -> replay.other();
             case EntryDecoder.TEMPLATE_ID -> applyEntry(payload);
             case TruncateDecoder.TEMPLATE_ID -> {
+                requirePossible(Records.truncatedFrom(buffer, record) >= replay.firstIndex(), payload);
                 replay.truncation(Records.truncatedFrom(buffer, record));
                 hasContent = true;
             }
             case CompactionDecoder.TEMPLATE_ID -> {
+                requirePossible(replay.reaches(Records.compactedTo(buffer, record)), payload);
                 replay.compaction(Records.compactedTo(buffer, record), Records.compactedTerm(buffer, record),
                     view.segment());
                 hasContent = true;

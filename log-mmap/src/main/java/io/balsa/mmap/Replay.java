@@ -65,6 +65,11 @@ final class Replay {
         baseSegment = segment;
     }
 
+    /** Whether this entry is in the log, or is the last one that was compacted away. */
+    boolean reaches(long index) {
+        return index >= baseIndex && index <= lastIndex;
+    }
+
     /** Something else than an entry lies here. */
     void other() {
         indexMap.breakRun();

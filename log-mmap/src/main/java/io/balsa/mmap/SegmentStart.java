@@ -23,6 +23,9 @@ import org.agrona.DirectBuffer;
 record SegmentStart(long recordSeq, int prevCrc, long nextIndex) {
     /** The place of a record; empty if it does not tell which index follows. */
     static Optional<SegmentStart> at(DirectBuffer buffer, int payload) {
+        if (!RecordBodies.isWellFormed(buffer, payload)) {
+            return Optional.empty();
+        }
         return switch (Records.templateId(buffer, payload)) {
             case EntryDecoder.TEMPLATE_ID -> at(buffer, payload, Records.entryIndex(buffer, payload));
             case CompactionDecoder.TEMPLATE_ID -> at(buffer, payload, Records.compactedLast(buffer, payload) + 1);
@@ -52,6 +55,7 @@ record SegmentStart(long recordSeq, int prevCrc, long nextIndex) {
         try (SegmentView opened = SegmentView.open(segment.getValue(), segment.getKey(), disk)) {
             final int payload = opened.firstPayload();
             if (payload == SegmentView.NONE || !opened.isRecord(payload)
+                || !RecordBodies.isWellFormed(opened.buffer(), opened.at(payload))
                 || Records.storedTag(opened.buffer(), opened.at(payload)) != Records.storeTag(storeId, segment.getKey())
                 || Records.templateId(opened.buffer(), opened.at(payload)) != SegmentHeaderDecoder.TEMPLATE_ID) {
                 return Optional.empty();

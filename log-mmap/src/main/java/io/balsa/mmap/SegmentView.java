@@ -46,6 +46,8 @@ final class SegmentView implements AutoCloseable {
     private static final int NOT_COMPLETE = 0x8000_0000;
     private static final int WINDOW = 64 << 10;
     private static final int LONGEST_RECORD = Records.ENTRY_OVERHEAD + RaftLog.MAX_COMMAND_BYTES;
+    /** Far beyond the end of the largest segment; what lies behind is none of the log's. */
+    private static final int LONGEST_FILE = 3 << 29;
 
     private final Path file;
     private final int segment;
@@ -76,7 +78,7 @@ final class SegmentView implements AutoCloseable {
     static SegmentView open(Path file, int segment, Disk disk) throws IOException {
         final FileChannel channel = disk.open(file, StandardOpenOption.READ);
         try {
-            return new SegmentView(file, segment, disk, channel, Math.toIntExact(Files.size(file)));
+            return new SegmentView(file, segment, disk, channel, (int) Math.min(Files.size(file), LONGEST_FILE));
         } catch (IOException | RuntimeException | Error e) {
             channel.close();
             throw e;

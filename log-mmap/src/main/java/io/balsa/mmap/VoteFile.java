@@ -49,6 +49,11 @@ final class VoteFile implements VoteStore, AutoCloseable {
             return new Slot(sequence + 1, newTerm, newVotedFor, identity, newBootCounter, newDurableRecords);
         }
 
+        /** A slot with other numbers is damaged, whatever its checksum says. */
+        private boolean isInRange() {
+            return (sequence | currentTerm | bootCounter | durableRecords) >= 0 && votedFor >= NOBODY;
+        }
+
         /** The same with another standing. */
         Slot with(Standing standing) {
             return new Slot(sequence, currentTerm, votedFor, identity.with(standing), bootCounter, durableRecords);
@@ -323,7 +328,7 @@ final class VoteFile implements VoteStore, AutoCloseable {
             new Identity(buffer.getLong(40), buffer.getInt(36), buffer.getLong(48), standing(buffer.getInt(72)),
                 durability(buffer.getInt(76)));
         return Optional.of(new Slot(buffer.getLong(16), buffer.getLong(24), buffer.getInt(32), identity,
-            buffer.getLong(56), buffer.getLong(64)));
+            buffer.getLong(56), buffer.getLong(64))).filter(Slot::isInRange);
     }
 
     private static int code(Standing standing) {
