@@ -38,6 +38,7 @@ public final class Publication {
     public static List<Path> publish(Path directory, List<OutputFile> outputs) throws IOException {
         final List<OutputFile> left = new ArrayList<>();
         for (final OutputFile output : outputs) {
+            requirePlainNames(output);
             if (Files.isDirectory(directory.resolve(output.name()))) {
                 throw new FileAlreadyExistsException(directory.resolve(output.name()).toString(), null,
                     "is a folder where an output must go");
@@ -55,6 +56,13 @@ public final class Publication {
             entries.force(true);
         }
         return outputs.stream().map(output -> directory.resolve(output.name())).toList();
+    }
+
+    /** The names come from a worker's message, and must stay within the output directory. */
+    private static void requirePlainNames(OutputFile output) throws IOException {
+        if (output.name().contains("/") || output.temporary().contains("/")) {
+            throw new IOException("output " + output.name() + " (" + output.temporary() + ") names another folder");
+        }
     }
 
     /** Returns an output that a job with more reduces has left: who reads mr-out-* would take it for a later one's. */

@@ -46,6 +46,18 @@ final class PublicationTest {
     }
 
     @Test
+    void namesThatLeadOutOfTheDirectoryAreRefused() throws Exception {
+        final Path out = Files.createDirectory(directory.resolve("out"));
+        final Path mine = Files.writeString(directory.resolve("mine"), "old");
+        Files.writeString(out.resolve(".new"), "new");
+        for (final OutputFile output : List.of(new OutputFile("../mine", ".new", 3),
+            new OutputFile("mr-out-0", mine.toString(), 3))) {
+            assertThrows(IOException.class, () -> Publication.publish(out, List.of(output)));
+        }
+        assertEquals("old", Files.readString(mine));
+    }
+
+    @Test
     void whoComesLateLeavesTheOutputsOfALaterJobAlone() throws Exception {
         publish("mr-out-0", "early-out-0");
         publish("mr-out-0", "late-out-0");
