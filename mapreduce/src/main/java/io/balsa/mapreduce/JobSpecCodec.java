@@ -69,11 +69,20 @@ final class JobSpecCodec {
             final String name = in.readUTF();
             final JobClasses classes = new JobClasses(in.readUTF(), in.readUTF(), present(in.readUTF()),
                 present(in.readUTF()), in.readUTF(), in.readUTF());
-            return new JobSpec(name, classes, readList(in), InputFormat.valueOf(in.readUTF()), readList(in),
+            return new JobSpec(name, classes, readList(in), format(in.readUTF()), readList(in),
                 in.readInt(), in.readUTF(), in.readUTF(), in.readLong(), in.readLong(), in.readBoolean(),
                 in.readBoolean(), in.readInt(), in.readInt(), in.readLong(), in.readBoolean(), readOptions(in));
         } catch (final IOException | UncheckedIOException e) {
             throw new InvalidJobException("a job's description ends in its midst; submit the job again", e);
+        }
+    }
+
+    private static InputFormat format(String name) {
+        try {
+            return InputFormat.valueOf(name);
+        } catch (final IllegalArgumentException e) {
+            throw new InvalidJobException("a job reads its input as '" + name + "', which this program does not know; "
+                + "use the same program everywhere", e);
         }
     }
 

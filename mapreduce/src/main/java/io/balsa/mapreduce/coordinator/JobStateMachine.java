@@ -36,7 +36,7 @@ final class JobStateMachine implements StateMachine<Answer> {
 
     @Override
     public Answer apply(long index, long term, DirectBuffer command, int offset, int length) {
-        return switch (RequestCodec.decode(command, offset)) {
+        return switch (RequestCodec.decode(command, offset, length)) {
             case Request.Command request -> apply(index, request);
             case Request.Renew renew -> throw notACommand(index);
             case Request.Look look -> throw notACommand(index);

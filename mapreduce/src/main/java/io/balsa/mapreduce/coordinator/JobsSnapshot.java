@@ -2,6 +2,7 @@ package io.balsa.mapreduce.coordinator;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,6 +45,7 @@ import org.pcollections.TreePVector;
 final class JobsSnapshot {
     private static final int MAGIC = 0x4D524A53;
     private static final int FORMAT = 1;
+    private static final String DAMAGED = "; it is damaged, rebuild this node from its peers";
 
     private JobsSnapshot() {
     }
@@ -67,7 +69,16 @@ final class JobsSnapshot {
     }
 
     static Jobs read(InputStream stream) throws IOException {
-        final DataInputStream in = new DataInputStream(stream);
+        try {
+            return readJobs(new DataInputStream(stream));
+        } catch (EOFException e) {
+            throw new IOException("the snapshot ends early" + DAMAGED, e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the snapshot holds an impossible value (" + e.getMessage() + ")" + DAMAGED, e);
+        }
+    }
+
+    private static Jobs readJobs(DataInputStream in) throws IOException {
         if (in.readInt() != MAGIC) {
             throw new IOException("the snapshot is not one of jobs; is the directory another service's?");
         }
@@ -130,6 +141,10 @@ final class JobsSnapshot {
         final Ended ended = Ended.ofCode(in.readByte());
         final String message = readText(in);
         final Tasks maps = readTasks(id, TaskKind.MAP, splits.size(), in);
+        if (!maps.tasks().stream().flatMap(map -> map.result().stream())
+            .allMatch(done -> done instanceof Request.MapDone map && map.runs().size() == reduces)) {
+            throw new IOException("the snapshot holds a map without a run for each reduce" + DAMAGED);
+        }
         return new JobState(new Submit(id, reduces, maxAttempts, flags, splits, spec), maps,
             readTasks(id, TaskKind.REDUCE, reduces, in), losses, ended, message);
     }
@@ -274,7 +289,7 @@ final class JobsSnapshot {
         final int length = in.readInt();
         final byte[] bytes = in.readNBytes(length);
         if (bytes.length != length) {
-            throw new IOException("the snapshot ends early; it is damaged, rebuild this node from its peers");
+            throw new EOFException();
         }
         return bytes;
     }

@@ -40,11 +40,11 @@ public final class AnswerCodec {
     /**
      * The reverse of {@link #encode}.
      *
-     * @throws IllegalArgumentException when this version does not know such a message
+     * @throws IllegalArgumentException when this version does not know such a message, or it is damaged
      */
     public static Answer decode(byte[] message) {
         final UnsafeBuffer buffer = new UnsafeBuffer(message);
-        final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, 0);
+        final MessageHeaderDecoder header = Layout.checkedHeader(buffer, 0, message.length);
         return switch (header.templateId()) {
             case RunMapDecoder.TEMPLATE_ID -> runMap(new RunMapDecoder().wrapAndApplyHeader(buffer, 0, header));
             case RunReduceDecoder.TEMPLATE_ID ->
@@ -162,6 +162,7 @@ public final class AnswerCodec {
             final long etaMs = job.etaMs();
             final List<JobStatus.Phase> phases = new ArrayList<>();
             job.phases().forEach(phase -> phases.add(phase(phase)));
+            Layout.require(phases.size() >= TaskKind.values().length);
             final Map<String, Long> counters = new TreeMap<>();
             for (final SeenDecoder.JobsDecoder.CountersDecoder counter : job.counters()) {
                 final long amount = counter.amount();

@@ -60,10 +60,15 @@ public final class RequestCodec {
     /**
      * The reverse of {@link #encode}.
      *
-     * @throws IllegalArgumentException when this version does not know such a message
+     * @throws IllegalArgumentException when this version does not know such a message, or it is damaged
      */
     public static Request decode(DirectBuffer buffer, int offset) {
-        final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
+        return decode(buffer, offset, buffer.capacity() - offset);
+    }
+
+    /** As {@link #decode(DirectBuffer, int)}, for a message that ends before the buffer does. */
+    public static Request decode(DirectBuffer buffer, int offset, int length) {
+        final MessageHeaderDecoder header = Layout.checkedHeader(buffer, offset, length);
         return switch (header.templateId()) {
             case SubmitDecoder.TEMPLATE_ID -> submit(new SubmitDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ClaimDecoder.TEMPLATE_ID -> {
@@ -174,8 +179,8 @@ public final class RequestCodec {
             .job(id.job()).task(id.task()).attempt(id.attempt())
             .recordsIn(sums.recordsIn()).recordsOut(sums.recordsOut());
         final ReduceDoneEncoder.OutputsEncoder outputs = encoder.outputsCount(done.outputs().size());
-        done.outputs().forEach(output ->
-            outputs.next().bytes(output.bytes()).name(output.name()).temporary(output.temporary()));
+        done.outputs()
+            .forEach(output -> outputs.next().bytes(output.bytes()).name(output.name()).temporary(output.temporary()));
         final ReduceDoneEncoder.CountersEncoder counters = encoder.countersCount(sums.counters().values().size());
         sums.counters().values().forEach((name, amount) -> counters.next().amount(amount).name(name));
         return encoder.encodedLength();
@@ -225,8 +230,8 @@ public final class RequestCodec {
     private static Request.Renew renew(RenewDecoder renew) {
         final long worker = renew.worker();
         final List<AttemptId> running = new ArrayList<>();
-        renew.running().forEach(id ->
-            running.add(new AttemptId(id.job(), TaskKind.of(id.kind()), id.task(), id.attempt())));
+        renew.running()
+            .forEach(id -> running.add(new AttemptId(id.job(), TaskKind.of(id.kind()), id.task(), id.attempt())));
         return new Request.Renew(worker, running);
     }
 }

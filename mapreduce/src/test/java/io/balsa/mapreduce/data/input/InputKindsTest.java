@@ -51,7 +51,7 @@ final class InputKindsTest {
         return Records.of(spec(contents, "", 1 << 20, InputFormat.LINES)).texts();
     }
 
-    private static byte[] pack(Packing packing, byte[] contents) throws IOException {
+    static byte[] pack(Packing packing, byte[] contents) throws IOException {
         final ByteArrayOutputStream packed = new ByteArrayOutputStream();
         if (packing == Packing.ZSTD_FRAMES) {
             packed.write(HexFormat.of().parseHex("502a4d180400000001020304"));
