@@ -29,11 +29,13 @@ import org.jspecify.annotations.NullMarked;
  * @param advertised    where new peers are told to find this node; empty where that is {@code bind}. A node that
  *                      listens on all of its host and says nothing here is found at the address from which it speaks to
  *                      the others
+ * @param clusterKey    seals every datagram; if empty, every host that reaches the ports is trusted
  */
 @NullMarked
 public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
                           Path directoryBase, Path dataDirectory, Optional<Profile> profile,
-                          Optional<LinkFaults> faults, Optional<Endpoint> advertised) {
+                          Optional<LinkFaults> faults, Optional<Endpoint> advertised,
+                          Optional<ClusterKey> clusterKey) {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int MAX_NODE_ID = 0xFFFF;
     private static final int MAX_PEERS = 62;
@@ -57,11 +59,12 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         }
     }
 
-    /** A node that is found where it listens. */
+    /** Describes a node that is found where it listens, and has no cluster key. */
     public AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
                        Path directoryBase, Path dataDirectory, Optional<Profile> profile,
                        Optional<LinkFaults> faults) {
-        this(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults, Optional.empty());
+        this(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults, Optional.empty(),
+            Optional.empty());
     }
 
     /**
@@ -94,6 +97,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         profile.ifPresent(builder::profile);
         faults.ifPresent(builder::faults);
         advertised.ifPresent(builder::advertised);
+        clusterKey.ifPresent(builder::clusterKey);
         return builder;
     }
 
@@ -161,6 +165,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         private Optional<Profile> profile = Optional.empty();
         private Optional<LinkFaults> faults = Optional.empty();
         private Optional<Endpoint> advertised = Optional.empty();
+        private Optional<ClusterKey> clusterKey = Optional.empty();
 
         private Builder(long clusterId, int nodeId, SortedMap<Integer, Endpoint> peers, Path dataDirectory,
                         Endpoint bind, Path directoryBase) {
@@ -192,6 +197,11 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
+        public Builder clusterKey(ClusterKey clusterKey) {
+            this.clusterKey = Optional.of(clusterKey);
+            return this;
+        }
+
         /** By default the node is found where its members say that it is. */
         public Builder advertised(Endpoint advertised) {
             this.advertised = Optional.of(advertised);
@@ -205,7 +215,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
          */
         public AeronConfig build() {
             return new AeronConfig(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults,
-                advertised.filter(address -> !address.equals(bind)));
+                advertised.filter(address -> !address.equals(bind)), clusterKey);
         }
     }
 }

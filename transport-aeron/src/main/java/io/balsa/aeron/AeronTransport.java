@@ -45,6 +45,7 @@ public final class AeronTransport implements Transport {
     private final EmbeddedAeron.Tuning tuning;
     private final InetSocketAddress bound;
     private final String ownAddress;
+    private final Gates gates;
     private final EmbeddedAeron aeron;
     private final NanoClock clock;
     private final BufferPlan plan;
@@ -89,11 +90,15 @@ public final class AeronTransport implements Transport {
         toldUnreachable = unreachable.isPresent();
         final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, Profile.BULK.socketBuffer);
         SocketBuffers.granted(config.bind().forSnapshots(), forSnapshots(bound), Profile.BULK.socketBuffer);
+        gates = new Gates(config.clusterKey(),
+            new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers::get));
+        gates.exposure(bound)
+            .ifPresent(line -> GuardedLogger.of(AeronTransport.class).log(System.Logger.Level.WARNING, line));
         final BufferDirectory directory = BufferDirectory.choose(config, sockets, loopback);
         plan = directory.plan();
         shortestDatagram = plan.controlMtu();
         description = directory.description();
-        aeron = EmbeddedAeron.launch(config.faults(), directory, tuning);
+        aeron = EmbeddedAeron.launch(config.faults(), gates, directory, tuning);
         try {
             final Aeron client = aeron.client();
             clock = client.context().nanoClock();
@@ -131,6 +136,11 @@ public final class AeronTransport implements Transport {
     /** One line for an operator: the profile chosen, sizes, place, and a warning if the place is a poor one. */
     public String description() {
         return description;
+    }
+
+    /** Tells which cluster key is in use and what was dropped. Any thread may call this. */
+    public SealStatus sealStatus() {
+        return gates.status();
     }
 
     /** What happened so far. Loop thread only. */
@@ -285,8 +295,9 @@ public final class AeronTransport implements Transport {
             toldUnreachable = unreachable.isPresent();
         }
         final BufferPlan sizes = tuning.isOnThisHost(address.getAddress()) ? plan : plan.offHost();
-        shortestDatagram = Math.min(shortestDatagram, sizes.controlMtu());
-        return sizes;
+        final BufferPlan fitted = gates.fit(sizes);
+        shortestDatagram = Math.min(shortestDatagram, fitted.controlMtu());
+        return fitted;
     }
 
     private void lookAfterPeers(long nowNs) {

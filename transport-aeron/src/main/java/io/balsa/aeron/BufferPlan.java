@@ -98,6 +98,13 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
             MTU_OFF_HOST, false, total, grown);
     }
 
+    /** Shortens the datagrams that must fit an Ethernet frame by what is added to each; loopback has room to spare. */
+    BufferPlan leavingRoomFor(int overhead) {
+        final int mtu = MTU_OFF_HOST - overhead;
+        return controlMtu > MTU_OFF_HOST ? this : new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow,
+            sockets, mtu, mtu, mtu, loopback, total, grown);
+    }
+
     int maxAppendFrame() {
         return profile.maxAppendFrame;
     }

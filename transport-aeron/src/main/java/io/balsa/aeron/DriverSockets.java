@@ -1,44 +1,115 @@
 package io.balsa.aeron;
 
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Function;
 
+import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ext.DebugSendChannelEndpoint;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import org.agrona.concurrent.status.AtomicCounter;
 
-/** Lets a {@link SocketBell} hear every socket that a media driver opens. */
+/** Puts a {@link Gate} before every socket that a media driver opens, and lets a {@link SocketBell} hear it. */
 final class DriverSockets {
-    private DriverSockets() {
+    /** The driver reads one datagram a turn. Dropped ones must neither use that turn up nor prolong it without end. */
+    private static final int DROPS_PER_TURN = 64;
+
+    private final SocketBell bell;
+    private final Gates gates;
+    private final Optional<LinkFaults> faults;
+
+    /**
+     * Describes the sockets of one driver.
+     *
+     * @param faults datagrams that are lost on purpose, for tests
+     */
+    DriverSockets(SocketBell bell, Gates gates, Optional<LinkFaults> faults) {
+        this.bell = bell;
+        this.gates = gates;
+        this.faults = faults;
     }
 
-    /** @param faults datagrams that are lost on purpose, for tests */
-    static void let(SocketBell bell, MediaDriver.Context driver, Optional<LinkFaults> faults) {
-        driver.receiveChannelEndpointSupplier(
-            (channel, dispatcher, status, context) -> new ReceiveChannelEndpoint(channel, dispatcher, status, context) {
-                @Override
-                public void openChannel() {
-                    super.openChannel();
-                    bell.hear(receiveDatagramChannel);
-                }
-            });
-        driver.sendChannelEndpointSupplier((channel, status, context) -> faults.isPresent()
-            ? new DebugSendChannelEndpoint(channel, status, context,
-                (address, buffer, length) -> faults.get().losesNext(address), (address, buffer, length) -> false) {
-                @Override
-                public void openChannel() {
-                    super.openChannel();
-                    bell.hear(receiveDatagramChannel);
-                }
-            }
-            : new SendChannelEndpoint(channel, status, context) {
-                @Override
-                public void openChannel() {
-                    super.openChannel();
-                    bell.hear(receiveDatagramChannel);
-                }
-            });
+    void installIn(MediaDriver.Context driver) {
+        driver.receiveChannelEndpointSupplier(Listening::new);
+        driver.sendChannelEndpointSupplier(Sending::new);
         final long delayNs = driver.nakUnicastDelayNs();
         driver.unicastFeedbackDelayGenerator(bell.heard(delayNs, delayNs * driver.nakUnicastRetryDelayRatio()));
+    }
+
+    /** Returns the source of the next datagram that the gate admits, or null when there is no such datagram now. */
+    private static InetSocketAddress nextAdmitted(Function<ByteBuffer, InetSocketAddress> socket, Gate gate,
+                                                  ByteBuffer buffer) {
+        for (int i = 0; i < DROPS_PER_TURN; i++) {
+            final InetSocketAddress source = socket.apply(buffer);
+            if (source == null || gate.admit(buffer, source)) {
+                return source;
+            }
+        }
+        return null;
+    }
+
+    private final class Listening extends ReceiveChannelEndpoint {
+        private final Function<ByteBuffer, InetSocketAddress> socket = super::receive;
+        private final Gate gate;
+
+        Listening(UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status,
+                  MediaDriver.Context driver) {
+            super(channel, dispatcher, status, driver);
+            gate = gates.listeningAt(channel.remoteData(), super::sendTo);
+        }
+
+        @Override
+        public void openChannel() {
+            super.openChannel();
+            bell.hear(receiveDatagramChannel);
+        }
+
+        @Override
+        public InetSocketAddress receive(ByteBuffer buffer) {
+            return nextAdmitted(socket, gate, buffer);
+        }
+
+        @Override
+        public int sendTo(ByteBuffer buffer, InetSocketAddress to) {
+            return gate.send(buffer, to);
+        }
+    }
+
+    private final class Sending extends SendChannelEndpoint {
+        private final Function<ByteBuffer, InetSocketAddress> socket = super::receive;
+        private final Gate gate;
+
+        Sending(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
+            super(channel, status, driver);
+            gate = gates.sendingTo(channel.remoteData(), this::write);
+        }
+
+        @Override
+        public void openChannel() {
+            super.openChannel();
+            bell.hear(receiveDatagramChannel);
+        }
+
+        @Override
+        public InetSocketAddress receive(ByteBuffer buffer) {
+            return nextAdmitted(socket, gate, buffer);
+        }
+
+        @Override
+        public int send(ByteBuffer buffer) {
+            return gate.send(buffer, connectAddress);
+        }
+
+        @Override
+        public int send(ByteBuffer buffer, InetSocketAddress to) {
+            throw new UnsupportedOperationException("Aeron's response channels would bypass the gate");
+        }
+
+        private int write(ByteBuffer datagram, InetSocketAddress to) {
+            return faults.isPresent() && faults.get().losesNext(to) ? datagram.remaining() : super.send(datagram);
+        }
     }
 }

@@ -56,7 +56,7 @@ final class EmbeddedAeron implements AutoCloseable {
         clientInvoker = client.conductorAgentInvoker();
     }
 
-    static EmbeddedAeron launch(Optional<LinkFaults> faults, BufferDirectory directory, Tuning tuning) {
+    static EmbeddedAeron launch(Optional<LinkFaults> faults, Gates gates, BufferDirectory directory, Tuning tuning) {
         final Errors errors = new Errors(new Shortage(directory.path(), EmbeddedAeron::warn),
             new SendTrouble(EmbeddedAeron::warn), new RemovedFolders(directory, EmbeddedAeron::warn));
         final MediaDriver.Context driverContext = driverContext(directory, errors);
@@ -65,7 +65,7 @@ final class EmbeddedAeron implements AutoCloseable {
         MediaDriver driver = null;
         try {
             bell = new SocketBell();
-            DriverSockets.let(bell, driverContext, faults);
+            new DriverSockets(bell, gates, faults).installIn(driverContext);
             tuning.apply(driverContext, clientContext);
             driver = MediaDriver.launch(driverContext);
             directory.restrictToOwner();

@@ -69,11 +69,11 @@ final class LinkDirectory implements AutoCloseable {
     }
 
     /** Starts a driver in the folder. */
-    EmbeddedAeron launch(SocketBuffers sockets, InetSocketAddress address) {
+    EmbeddedAeron launch(SocketBuffers sockets, InetSocketAddress address, Gates gates) {
         final BufferPlan plan =
             BufferPlan.of(Profile.SMALL, 0, sockets, address.getAddress().isLoopbackAddress());
-        return EmbeddedAeron.launch(Optional.empty(), new BufferDirectory(folder, plan, plan.describe()),
-            (driver, client) -> driver.mtuLength(plan.controlMtu()));
+        return EmbeddedAeron.launch(Optional.empty(), gates, new BufferDirectory(folder, plan, plan.describe()),
+            (driver, client) -> driver.mtuLength(gates.fit(plan).controlMtu()));
     }
 
     /** Gives the name up. The driver has ended, and has removed its folder. */

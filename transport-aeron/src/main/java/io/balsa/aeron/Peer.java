@@ -22,6 +22,8 @@ final class Peer {
     private boolean answered;
 
     /**
+     * Describes a peer; {@link #open} makes its publications.
+     *
      * @param endpoint where to look for it
      * @param known    the address, where somebody has asked for it just now
      */
@@ -61,6 +63,10 @@ final class Peer {
 
     Endpoint endpoint() {
         return endpoint;
+    }
+
+    Optional<InetSocketAddress> address() {
+        return address;
     }
 
     Outbound outbound(int stream) {

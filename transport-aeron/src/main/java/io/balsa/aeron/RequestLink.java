@@ -36,7 +36,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>A question may be lost, and so may its answer; then the asker's time runs out, and it may ask again: handlers must
  * bear the same question twice. Questions of one link to another keep their order while the connection lasts.
- * Aeron neither encrypts nor authenticates: bind to a private interface.
+ * A link without a {@link ClusterKey} trusts every host that reaches its port.
  */
 @NullMarked
 public final class RequestLink implements AutoCloseable {
@@ -56,6 +56,7 @@ public final class RequestLink implements AutoCloseable {
     private static final int POLL_LIMIT = 64;
 
     private final LinkDirectory directory;
+    private final Gates gates;
     private final EmbeddedAeron aeron;
     private final AddressLookup.NameService names;
     private final RequestHandler handler;
@@ -73,19 +74,22 @@ public final class RequestLink implements AutoCloseable {
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
 
-    private RequestLink(LinkDirectory directory, EmbeddedAeron aeron, InetSocketAddress own,
+    private RequestLink(LinkDirectory directory, Gates gates, EmbeddedAeron aeron, InetSocketAddress own,
                         AddressLookup.NameService names, RequestHandler handler) {
         this.directory = directory;
+        this.gates = gates;
         this.aeron = aeron;
         this.names = names;
         this.handler = handler;
         subscription = subscribe(own.getAddress().getHostAddress(), own.getPort());
         address = Endpoint.parse(subscription.resolvedEndpoint());
+        gates.exposure(new InetSocketAddress(own.getAddress(), address.port()))
+            .ifPresent(line -> GuardedLogger.of(RequestLink.class).log(System.Logger.Level.WARNING, line));
         thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port()).unstarted(this::run);
     }
 
     /**
-     * Opens a link and starts its thread.
+     * Opens a link without a cluster key and starts its thread.
      *
      * @param host      an address of this machine to receive on
      * @param port      a UDP port, or {@link #ANY_PORT}
@@ -95,11 +99,16 @@ public final class RequestLink implements AutoCloseable {
      * @throws TransportException when the port is in use, or the buffers find no room
      */
     public static RequestLink open(String host, int port, Path base, RequestHandler handler) {
-        return open(host, port, base, InetAddress::getByName, handler);
+        return open(host, port, base, Optional.empty(), handler);
     }
 
-    static RequestLink open(String host, int port, Path base, AddressLookup.NameService names,
-                            RequestHandler handler) {
+    /** Opens a link as {@link #open(String, int, Path, RequestHandler)} does; a key seals all of its datagrams. */
+    public static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key, RequestHandler handler) {
+        return open(host, port, base, key, InetAddress::getByName, handler);
+    }
+
+    static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
+                            AddressLookup.NameService names, RequestHandler handler) {
         final Endpoint bind = port == ANY_PORT ? SocketBuffers.freePort(host) : new Endpoint(host, port);
         final InetAddress address = AddressLookup.ask(bind, names)
             .orElseThrow(() -> new TransportException(
@@ -111,18 +120,18 @@ public final class RequestLink implements AutoCloseable {
         final SocketBuffers sockets = SocketBuffers.granted(bind, own, Profile.SMALL.socketBuffer);
         final LinkDirectory directory = LinkDirectory.claim(base);
         try {
-            return open(directory, sockets, own, names, handler);
+            return open(directory, new Gates(key, PortName.Directory.OF_LINKS), sockets, own, names, handler);
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
         }
     }
 
-    private static RequestLink open(LinkDirectory directory, SocketBuffers sockets, InetSocketAddress own,
+    private static RequestLink open(LinkDirectory directory, Gates gates, SocketBuffers sockets, InetSocketAddress own,
                                     AddressLookup.NameService names, RequestHandler handler) {
-        final EmbeddedAeron aeron = directory.launch(sockets, own);
+        final EmbeddedAeron aeron = directory.launch(sockets, own, gates);
         try {
-            final RequestLink link = new RequestLink(directory, aeron, own, names, handler);
+            final RequestLink link = new RequestLink(directory, gates, aeron, own, names, handler);
             link.thread.start();
             return link;
         } catch (RuntimeException | Error e) {
@@ -134,6 +143,11 @@ public final class RequestLink implements AutoCloseable {
     /** Where this link is asked. */
     public Endpoint address() {
         return address;
+    }
+
+    /** Tells which cluster key is in use and what was dropped. Any thread may call this. */
+    public SealStatus sealStatus() {
+        return gates.status();
     }
 
     /** Why it has stopped by itself, one line: it neither asks nor answers any more. Empty while it works. */

@@ -46,7 +46,8 @@
  * snapshots to and from every peer, though they are there only while snapshots are. It leaves room for two peers more
  * than there are at the start. One that finds none is tried again every second, and the operator is told.
  *
- * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. Whoever reaches the port can speak to this node: bind to a
- * private interface.
+ * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. With a {@link io.balsa.aeron.ClusterKey}, a gate between
+ * each socket and the driver seals whole datagrams, Aeron's own included, so the driver reads only what a holder of the
+ * key has sent. A dropped datagram is a lost one to Aeron. Without a key, every host that reaches a port is trusted.
  */
 package io.balsa.aeron;

@@ -19,13 +19,18 @@ abstract class AeronContract extends TransportContract {
         this.tuning = tuning;
     }
 
+    AeronConfig configure(AeronConfig config) {
+        return config;
+    }
+
     @Override
     protected final Network network() {
         final Map<Integer, Endpoint> members = Loopback.members(3);
         return new Network() {
             @Override
             public Transport start(int node) {
-                return AeronTransport.open(Loopback.config(node, members, directory).withProfile(Profile.SMALL),
+                return AeronTransport.open(
+                    configure(Loopback.config(node, members, directory)).withProfile(Profile.SMALL),
                     InetAddress::getByName, tuning);
             }
 

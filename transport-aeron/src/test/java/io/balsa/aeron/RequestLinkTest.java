@@ -203,7 +203,7 @@ final class RequestLinkTest {
     @Test
     void aServiceThatMovesIsFoundWhereItsNameLeads() throws Exception {
         final AtomicReference<InetAddress> means = new AtomicReference<>(InetAddress.getByName(HOST));
-        try (RequestLink client = RequestLink.open(HOST, 0, dir,
+        try (RequestLink client = RequestLink.open(HOST, 0, dir, Optional.empty(),
             host -> host.equals("service.test") ? means.get() : InetAddress.getByName(host), RequestHandler.NONE)) {
             final RequestLink first = open(0, (request, reply) -> reply.send(bytes("first")));
             final Endpoint address = new Endpoint("service.test", first.address().port());

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
+import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
@@ -50,6 +51,7 @@ public final class BalsaNode {
     private boolean joining;
     private boolean rebuild;
     private Optional<Durability> durability = Optional.empty();
+    private Optional<ClusterKey> clusterKey = Optional.empty();
     private MmapConfig log = MmapConfig.defaults();
     private Consumer<RaftConfig.Builder> raftChange = defaults -> {};
     private Consumer<AeronConfig.Builder> networkChange = defaults -> {};
@@ -134,6 +136,15 @@ public final class BalsaNode {
      */
     public BalsaNode durability(Durability durability) {
         this.durability = Optional.of(durability);
+        return this;
+    }
+
+    /**
+     * Encrypts and authenticates all messages between the members, which need the same key. By default there is no key,
+     * and every host that reaches the member's ports is trusted.
+     */
+    public BalsaNode clusterKey(ClusterKey clusterKey) {
+        this.clusterKey = Optional.of(clusterKey);
         return this;
     }
 
@@ -254,6 +265,7 @@ public final class BalsaNode {
 
     private AeronConfig networkConfig(long cluster, SortedMap<Integer, Endpoint> places) {
         final AeronConfig.Builder builder = AeronConfig.builder(cluster, id, places, dir);
+        clusterKey.ifPresent(builder::clusterKey);
         networkChange.accept(builder);
         return builder.build();
     }

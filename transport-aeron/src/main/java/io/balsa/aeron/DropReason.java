@@ -1,0 +1,10 @@
+package io.balsa.aeron;
+
+/** Says why a datagram was dropped before Aeron saw it; {@link SealStatus} describes the reasons. */
+enum DropReason {
+    UNSEALED,
+    WRONG_KEY,
+    DAMAGED,
+    STALE,
+    MISDIRECTED
+}
