@@ -248,7 +248,8 @@ public final class KvNode implements AutoCloseable {
                 final List<String> notices = StartNotices.of(options, node);
                 final RaftNode<KvReply> raft = node.start(machine);
                 try {
-                    final RespServer server = RespServer.start(clients, Replica.of(raft, node.storage()), machine,
+                    final Replica replica = Replica.of(raft, node.storage(), node.transport()::sealStatus);
+                    final RespServer server = RespServer.start(clients, replica, machine,
                         NodeParts.settings(options));
                     return new KvNode(raft, server, advertised, raftAddress, notices,
                         options.electionTimeout().multipliedBy(HAND_OVER_TIMEOUTS));

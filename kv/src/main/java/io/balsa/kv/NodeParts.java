@@ -61,6 +61,7 @@ final class NodeParts {
                 options.aeronDirectory().ifPresent(network::directoryBase);
             });
         options.durability().ifPresent(member::durability);
+        options.clusterKey().ifPresent(member::clusterKey);
         return member;
     }
 

@@ -34,6 +34,7 @@ final class StartNotices {
                 node.members().values().stream().map(HostPort::parse).toList()).ifPresent(notices.lines::add);
         }
         notices.lines.add(node.transport().description());
+        options.clusterKey().ifPresent(key -> notices.lines.add("cluster key " + key.fingerprints()));
         return notices.lines;
     }
 

@@ -5,9 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.balsa.aeron.SealStatus;
 
 /** The states of all nodes for people: one row a node, the peers' progress beside the one that leads. */
 final class StatusTable {
@@ -18,6 +20,7 @@ final class StatusTable {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private final List<String> seals = new ArrayList<>();
     /** The newest that any node says of the members, and from which entry on. */
     private Optional<String> members = Optional.empty();
     private long membersIndex = -1;
@@ -50,6 +53,10 @@ final class StatusTable {
         value(status, "failure").ifPresent(failure -> failures.add(node + " has stopped: " + failure));
         if (isTrue(status, "removed")) {
             failures.add(node + " was removed from the cluster; it may be stopped");
+        }
+        final SealStatus seal = new Gson().fromJson(status.get("seal"), SealStatus.class);
+        if (seal != null && !seal.equals(SealStatus.NONE)) {
+            seals.add(node + ": " + seal.describe());
         }
         addMembers(status);
     }
@@ -95,6 +102,7 @@ final class StatusTable {
             lines.add(line.toString().stripTrailing());
         }
         members.ifPresent(lines::add);
+        lines.addAll(seals);
         lines.addAll(failures);
         return lines;
     }

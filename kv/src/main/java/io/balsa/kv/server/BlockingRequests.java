@@ -27,7 +27,8 @@ final class BlockingRequests implements AutoCloseable {
             case Request.OfGroup asked -> new GroupDesk(shared.replica(), shared.router(),
                 Duration.ofNanos(shared.requestDeadlineNs())).answer(asked);
             case Control control when control == Control.STATUS -> text(StatusText.json(shared.replica().status(),
-                shared.replica().standing(), shared.machine(), shared.router().gate().limit()));
+                shared.replica().standing(), shared.machine(), shared.router().gate().limit(),
+                shared.replica().sealStatus()));
             case Control control when control == Control.INFO -> text(StatusText.info(shared.replica().status(),
                 shared.machine().sessionCount(), shared.machine().view().map().size()));
             case Control control when control == Control.NODES -> otherMembers();

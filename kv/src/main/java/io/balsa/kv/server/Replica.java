@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
+import io.balsa.aeron.SealStatus;
 import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
@@ -54,9 +56,24 @@ public interface Replica {
         throw new UnsupportedOperationException("nobody else can lead this replica's group");
     }
 
-    /** The engine itself. */
+    /** Tells which cluster key the node's transport uses, and what it has dropped. */
+    default SealStatus sealStatus() {
+        return SealStatus.NONE;
+    }
+
+    /** Returns the engine itself, over a transport without a cluster key. */
     static Replica of(RaftNode<KvReply> node, Storage storage) {
+        return of(node, storage, () -> SealStatus.NONE);
+    }
+
+    /** Returns the engine itself. */
+    static Replica of(RaftNode<KvReply> node, Storage storage, Supplier<SealStatus> seal) {
         return new Replica() {
+            @Override
+            public SealStatus sealStatus() {
+                return seal.get();
+            }
+
             @Override
             public int offer(DirectBuffer buffer, int offset, int length, Completion<KvReply> completion) {
                 return node.offer(buffer, offset, length, completion);

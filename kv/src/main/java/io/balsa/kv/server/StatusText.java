@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.balsa.aeron.SealStatus;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Membership;
@@ -21,7 +22,8 @@ public final class StatusText {
     private StatusText() {
     }
 
-    static String json(RaftStatus status, Storage.Standing opened, KvStateMachine machine, long stateLimit) {
+    static String json(RaftStatus status, Storage.Standing opened, KvStateMachine machine, long stateLimit,
+                       SealStatus seal) {
         final StringBuilder json = new StringBuilder(512).append('{');
         number(json, "id", status.nodeId());
         text(json, "role", role(status));
@@ -57,6 +59,7 @@ public final class StatusText {
         number(json, STATE_LIMIT, stateLimit);
         number(json, "framesDropped", status.framesDropped());
         number(json, "sendsRefused", status.sendsRefused());
+        seal(json, seal);
         number(json, "checkIndex", status.stateCheck().index());
         text(json, "stateHash", Long.toHexString(status.stateCheck().hash()));
         number(json, "agreedIndex", status.stateCheck().agreedIndex());
@@ -160,6 +163,17 @@ public final class StatusText {
     public static OptionalLong clusterIdIn(String info) {
         return info.lines().filter(line -> line.startsWith(CLUSTER_ID))
             .mapToLong(line -> Long.parseUnsignedLong(line.substring(CLUSTER_ID.length()).strip(), 16)).findFirst();
+    }
+
+    private static void seal(StringBuilder json, SealStatus seal) {
+        name(json, "seal").append('{');
+        text(json, "key", seal.key());
+        number(json, "unsealed", seal.unsealed());
+        number(json, "wrongKey", seal.wrongKey());
+        number(json, "damaged", seal.damaged());
+        number(json, "stale", seal.stale());
+        number(json, "misdirected", seal.misdirected());
+        json.append('}');
     }
 
     private static void stage(StringBuilder json, RaftStatus.Stage stage) {
