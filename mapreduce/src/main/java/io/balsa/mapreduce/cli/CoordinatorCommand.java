@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** One coordinator, until SIGTERM, or with --lab until its jobs have ended. */
@@ -43,10 +44,13 @@ final class CoordinatorCommand implements Callable<Integer> {
         description = "how long a worker is believed to be alive without a word (default: ${DEFAULT-VALUE})")
     private Duration lease;
 
+    @Mixin
+    private KeyOptions key;
+
     @Override
     public Integer call() throws InterruptedException {
         final CoordinatorNode node = CoordinatorNode.start(new CoordinatorNode.Options(id, members, listen,
-            dir.toAbsolutePath().normalize(), bootstrap, lab, lease));
+            dir.toAbsolutePath().normalize(), bootstrap, lab, lease, key.load()));
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-coordinator"));
         Main.say("coordinator " + id + " is asked at " + node.address() + ", data in " + dir);
         while (!(lab && node.isOver())) {

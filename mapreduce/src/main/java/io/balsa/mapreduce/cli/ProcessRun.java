@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.RequestLink;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.coordinator.Coordinator;
@@ -32,15 +33,17 @@ final class ProcessRun implements AutoCloseable {
     private final long job;
     private final String coordinator;
     private final String heap;
+    private final ClusterKey key;
     private final List<Process> processes = new ArrayList<>();
     private final List<Thread> keepers = new ArrayList<>();
     private volatile boolean over;
 
-    private ProcessRun(JobClient client, long job, String coordinator, String heap) {
+    private ProcessRun(JobClient client, long job, String coordinator, String heap, ClusterKey key) {
         this.client = client;
         this.job = job;
         this.coordinator = coordinator;
         this.heap = heap;
+        this.key = key;
     }
 
     /**
@@ -55,11 +58,12 @@ final class ProcessRun implements AutoCloseable {
             throw new IllegalArgumentException("--workers: at least 1, not " + workers);
         }
         final long id = JobId.draw();
+        final ClusterKey key = ClusterKey.generate(); // other users of this host reach loopback too
         try (Coordinator coordinator = Coordinator.inProcess();
-             RequestLink link = coordinator.serve(LOOPBACK, RequestLink.ANY_PORT)) {
+             RequestLink link = coordinator.serve(LOOPBACK, RequestLink.ANY_PORT, key)) {
             final JobClient client = new JobClient(coordinator);
             client.submitInterruptibly(id, spec);
-            try (ProcessRun run = new ProcessRun(client, id, link.address().toString(), heap)) {
+            try (ProcessRun run = new ProcessRun(client, id, link.address().toString(), heap, key)) {
                 run.start(workers);
                 return run.await(watch);
             } catch (InterruptedException | RuntimeException e) { // its workers are gone, its files go with the link
@@ -118,8 +122,10 @@ final class ProcessRun implements AutoCloseable {
         if (over) {
             return Optional.empty();
         }
-        final Process process = new ProcessBuilder(command()).redirectOutput(ProcessBuilder.Redirect.INHERIT)
-            .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        final ProcessBuilder builder = new ProcessBuilder(command()).redirectOutput(ProcessBuilder.Redirect.INHERIT)
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+        key.exportTo(builder.environment());
+        final Process process = builder.start();
         processes.add(process);
         return Optional.of(process);
     }

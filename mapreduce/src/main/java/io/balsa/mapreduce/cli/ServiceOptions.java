@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.balsa.mapreduce.wire.RemoteCoordination;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How to find the service. */
@@ -12,7 +13,10 @@ final class ServiceOptions {
         description = "where the coordinators are asked (default: ${DEFAULT-VALUE})")
     private List<String> coordinators;
 
+    @Mixin
+    private KeyOptions key;
+
     RemoteCoordination connect(Duration patience) {
-        return RemoteCoordination.open(coordinators, patience);
+        return RemoteCoordination.open(coordinators, patience, key.load());
     }
 }

@@ -18,6 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.data.JobFolder;
@@ -131,7 +133,16 @@ public final class Coordinator implements Coordination, AutoCloseable {
      * @throws TransportException when the port is in use, or this machine cannot
      */
     public RequestLink serve(String host, int port) {
-        return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), (bytes, reply) -> {
+        return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), handler());
+    }
+
+    /** Serves as {@link #serve(String, int)} does, but only processes that have this key. */
+    public RequestLink serve(String host, int port, ClusterKey key) {
+        return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), Optional.of(key), handler());
+    }
+
+    RequestHandler handler() {
+        return (bytes, reply) -> {
             final Request request;
             try {
                 request = RequestCodec.decode(bytes);
@@ -139,7 +150,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
                 return;
             }
             handle(request, answer -> reply.send(AnswerCodec.encode(answer)));
-        });
+        };
     }
 
     /** @param then told the answer, now or later, on a thread that must not be held up */

@@ -6,11 +6,17 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.AeronTransport;
+import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.KeyReport;
+import io.balsa.node.OpenNode;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -32,9 +38,11 @@ public final class CoordinatorNode implements AutoCloseable {
      *                     first time
      * @param endsWithJobs once there was a job and all have ended, workers are told to end
      * @param lease        how long a worker is believed to be alive without a word
+     * @param clusterKey   seals all messages of coordinators, workers and clients; if empty, every host that reaches a
+     *                     port can run code on the workers
      */
     public record Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
-                          boolean endsWithJobs, Duration lease) {
+                          boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey) {
         /** @throws IllegalArgumentException one line that says what is wrong */
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -46,6 +54,12 @@ public final class CoordinatorNode implements AutoCloseable {
             if (lease.toMillis() < 100) {
                 throw new IllegalArgumentException("lease: at least 100 ms, not " + lease);
             }
+        }
+
+        /** Describes a coordinator without a cluster key. */
+        public Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
+                       boolean endsWithJobs, Duration lease) {
+            this(id, members, link, dir, bootstrap, endsWithJobs, lease, Optional.empty());
         }
     }
 
@@ -71,19 +85,32 @@ public final class CoordinatorNode implements AutoCloseable {
     /** @param around the machine that the log is applied to, which passes all on to the one it is given */
     static CoordinatorNode start(Options options, UnaryOperator<StateMachine<Answer>> around) {
         final JobStateMachine machine = new JobStateMachine();
-        final RaftNode<Answer> raft = CoordinatorParts.startRaft(options, around.apply(machine));
+        final RaftNode<Answer> raft;
+        final AeronTransport peers;
+        try (OpenNode node = CoordinatorParts.openRaft(options)) {
+            peers = node.transport();
+            raft = node.start(around.apply(machine));
+        }
         final RaftReplica replica = new RaftReplica(raft, machine, options.members().size() == 1);
         final Coordinator coordinator =
             new Coordinator(replica, options.endsWithJobs(), options.lease(), replica::look, System::nanoTime);
         try {
-            final Endpoint endpoint = Endpoint.parse(options.link());
-            final RequestLink link = coordinator.serve(endpoint.host(), endpoint.port());
+            final RequestLink link = serve(options, coordinator, peers);
             coordinator.start();
             return new CoordinatorNode(raft, coordinator, link);
         } catch (RuntimeException | Error e) {
             raft.close();
             throw e;
         }
+    }
+
+    private static RequestLink serve(Options options, Coordinator coordinator, AeronTransport peers) {
+        final Endpoint endpoint = Endpoint.parse(options.link());
+        final CompletableFuture<RequestLink> link = new CompletableFuture<>(); // its thread starts before open returns
+        link.complete(RequestLink.open(endpoint.host(), endpoint.port(), AeronConfig.defaultDirectoryBase(),
+            options.clusterKey(),
+            KeyReport.answering(() -> link.join().sealStatus().plus(peers.sealStatus()), coordinator.handler())));
+        return link.join();
     }
 
     /** Where workers and clients ask this one. */

@@ -4,16 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.SortedMap;
 
-import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.OpenNode;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.StateMachine;
 
-/** Starts the Raft node under a coordinator. */
+/** Opens the Raft node under a coordinator. */
 final class CoordinatorParts {
     /** The least a log takes: what stands in it is names and numbers. */
     private static final int SEGMENT = 16 << 20;
@@ -27,7 +24,7 @@ final class CoordinatorParts {
     }
 
     /** The members' status tells clients where they are asked, so each advertises its link. */
-    static RaftNode<Answer> startRaft(CoordinatorNode.Options options, StateMachine<Answer> machine) {
+    static OpenNode openRaft(CoordinatorNode.Options options) {
         final long group = clusterId(options.members());
         requireOwner(options, group);
         final BalsaNode member = BalsaNode.of(options.id(), options.members(), options.dir())
@@ -36,9 +33,8 @@ final class CoordinatorParts {
             .log(new MmapConfig(SEGMENT, MmapConfig.defaults().tailBytes()))
             .raft(raft -> raft.electionTimeout(ELECTION_TIMEOUT).heartbeatInterval(HEARTBEAT)
                 .snapshotEveryBytes(SNAPSHOT_EVERY).keepLogBytes(KEEP_LOG).advertise(options.link()));
-        try (OpenNode node = member.open()) {
-            return node.start(machine);
-        }
+        options.clusterKey().ifPresent(member::clusterKey);
+        return member.open();
     }
 
     /** {@link BalsaNode} would ask for the name of the directory's cluster, for which coordinators have no option. */

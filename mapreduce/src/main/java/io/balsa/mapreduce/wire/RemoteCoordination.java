@@ -1,7 +1,10 @@
 package io.balsa.mapreduce.wire;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -9,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
@@ -46,12 +50,17 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
      * @throws TransportException       when this machine cannot
      */
     public static RemoteCoordination open(List<String> addresses, Duration patience) {
+        return open(addresses, patience, Optional.empty());
+    }
+
+    /** Opens a link as {@link #open(List, Duration)} does, with the service's cluster key if it has one. */
+    public static RemoteCoordination open(List<String> addresses, Duration patience, Optional<ClusterKey> key) {
         final List<Endpoint> endpoints = addresses.stream().map(Endpoint::parse).toList();
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("name at least one coordinator, host:port");
         }
         final RequestLink link = RequestLink.open(bindFor(endpoints.get(0)), RequestLink.ANY_PORT,
-            AeronConfig.defaultDirectoryBase(), RequestHandler.NONE);
+            AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
         return new RemoteCoordination(endpoints, patience, link);
     }
 
@@ -60,6 +69,16 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         final Asking asking = new Asking(RequestCodec.encode(request), System.nanoTime() + patience.toNanos());
         asking.attempt(1, leader);
         return asking.answer;
+    }
+
+    /** Asks all named coordinators at once for their {@link KeyReport}; empty for one that does not answer in time. */
+    public Map<Endpoint, Optional<String>> keyReports() {
+        final Map<Endpoint, CompletableFuture<String>> asked = new LinkedHashMap<>();
+        addresses.forEach(address -> asked.put(address, KeyReport.ask(link, address, patience)));
+        final Map<Endpoint, Optional<String>> reports = new LinkedHashMap<>();
+        asked.forEach((address, report) -> reports.put(address,
+            report.handle((line, failure) -> Optional.ofNullable(line)).join()));
+        return reports;
     }
 
     @Override
@@ -104,7 +123,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             this.deadlineNs = deadlineNs;
         }
 
-        /** @return false where another attempt with this number was begun before */
+        /** Returns false where another attempt with this number was begun before. */
         boolean attempt(int number, Endpoint whom) {
             if (!begins(number)) {
                 return false;
@@ -173,7 +192,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 ? "none of the coordinators " + addresses + " leads, for " + length
                     + "; is a majority of them running, and can they reach each other?"
                 : "no coordinator of " + addresses + " has answered for " + length
-                    + "; is a majority of them running there?";
+                    + "; is a majority of them running there, with the same cluster key?";
         }
     }
 }

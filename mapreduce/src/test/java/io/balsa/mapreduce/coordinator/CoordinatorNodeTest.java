@@ -2,6 +2,7 @@ package io.balsa.mapreduce.coordinator;
 
 import static io.balsa.mapreduce.coordinator.Play.JOB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -17,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
+import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.Endpoint;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
@@ -58,6 +62,26 @@ final class CoordinatorNodeTest {
         MmapStorage.format(dir.resolve("c0"), new Storage.Identity(1, 0, 1, true));
         final String why = assertThrows(RaftException.class, () -> start(false, machine -> machine)).getMessage();
         assertTrue(why.contains("belongs to coordinator 0 of a group with other members or addresses"), why);
+    }
+
+    @Test
+    void aCoordinatorWithAKeyTakesJobsOnlyFromHoldersOfIt() {
+        final Optional<ClusterKey> key = Optional.of(ClusterKey.generate());
+        final CoordinatorNode.Options options = new CoordinatorNode.Options(0,
+            new TreeMap<>(Map.of(0, "127.0.0.1:" + port)), "127.0.0.1:" + (port + 2), dir, true, false,
+            Coordinator.LEASE, key);
+        try (CoordinatorNode node = CoordinatorNode.start(options); RemoteCoordination stranger = connect(node);
+             RemoteCoordination holder =
+                 RemoteCoordination.open(List.of(node.address()), Duration.ofSeconds(30), key)) {
+            final CompletableFuture<Answer> refused = stranger.ask(Play.submit(JOB, 7, 1, Play.RENEWED));
+            final String counted = "cluster key " + key.get().fingerprints() + "; .*: [1-9]\\d* unsealed.*";
+            while (!holder.keyReports().get(Endpoint.parse(node.address())).orElseThrow().matches(counted)) {
+                assertFalse(refused.isDone());
+            }
+            assertEquals(Answer.Heard.ACCEPTED, holder.ask(Play.submit(JOB, 3, 1, Play.RENEWED)).join());
+            final Answer seen = holder.ask(new Request.Look(JOB)).join();
+            assertEquals(3, assertInstanceOf(Answer.Seen.class, seen).jobs().getFirst().map().tasks());
+        }
     }
 
     private CoordinatorNode start(boolean bootstrap, UnaryOperator<StateMachine<Answer>> around) {

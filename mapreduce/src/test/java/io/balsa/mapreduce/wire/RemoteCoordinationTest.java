@@ -72,9 +72,9 @@ final class RemoteCoordinationTest {
     void whoWaitsNoMoreAsksNoMore() throws InterruptedException {
         final CountDownLatch isAsked = new CountDownLatch(1);
         try (RequestLink silent = coordinator((request, reply) -> {
-                 asked.incrementAndGet();
-                 isAsked.countDown();
-             });
+            asked.incrementAndGet();
+            isAsked.countDown();
+        });
              RemoteCoordination remote = connect(PATIENCE, silent)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
             isAsked.await();
@@ -96,10 +96,11 @@ final class RemoteCoordinationTest {
 
     @Test
     void silenceAndTheLackOfALeaderAreToldApartInOneLineAndInTime() {
-        try (RequestLink silent = coordinator((request, reply) -> { });
+        try (RequestLink silent = coordinator((request, reply) -> {});
              RemoteCoordination remote = connect(Duration.ofMillis(300), silent)) {
             assertEquals("no coordinator of [" + silent.address() + "] has answered for 300 ms; "
-                + "is a majority of them running there?", failure(remote));
+                + "is a majority of them running there, with the same cluster key?",
+                failure(remote));
         }
         try (RequestLink leaderless = coordinator(answersAfter(0, new Answer.NotLeader("")));
              RemoteCoordination remote = connect(Duration.ofMillis(300), leaderless)) {
