@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
@@ -17,11 +18,13 @@ import io.balsa.raft.spi.Durability;
 /** A node of Balsa with its shipped defaults: log on Chronicle Queue, Aeron UDP on loopback. */
 final class BalsaMember implements Member {
     private static final long CLUSTER = 0x2161;
+    /** Protects nothing: the node processes of a measurement only need the same one. */
+    private static final String KEY_OF_ZEROS = "A".repeat(43) + "=";
 
     private final RaftNode<Long> node;
     private final Call[] calls = new Call[Caller.MOST_OUTSTANDING];
 
-    BalsaMember(int id, Setting setting, Answers answers) {
+    BalsaMember(int id, Setting setting, Answers answers, boolean sealed) {
         for (int slot = 0; slot < calls.length; slot++) {
             calls[slot] = new Call(slot, answers);
         }
@@ -37,7 +40,12 @@ final class BalsaMember implements Member {
                     raft.electionTimeout(Duration.ofMillis(150)).heartbeatInterval(Duration.ofMillis(50));
                 }
             })
-            .network(network -> network.directoryBase(setting.memory()))
+            .network(network -> {
+                network.directoryBase(setting.memory());
+                if (sealed) {
+                    network.clusterKey(ClusterKey.parse(KEY_OF_ZEROS));
+                }
+            })
             .start((index, term, command, offset, length) -> map.put(command, offset, length));
     }
 

@@ -14,6 +14,7 @@ enum Contender {
     /** A datagram there and back. */
     UDP("floor: UDP", "one datagram on loopback there and back, one thread that spins"),
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
+    SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     JGROUPS("jgroups-raft 1.1.4", "TCP, file log, log_use_fsync as said, no snapshots; else as shipped"),
     AERON("Aeron Cluster 1.51.0", "archive and consensus module at file sync level 1 (memory: 0), SHARED threading, "
         + "idle backs off to 50 us, ingress and egress by IPC in one JVM and by UDP between processes"),
@@ -45,16 +46,16 @@ enum Contender {
     }
 
     boolean isPeer() {
-        return !isFloor() && this != BALSA;
+        return !isFloor() && this != BALSA && this != SEALED;
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
     boolean hasMembers() {
-        return this == BALSA || this == JGROUPS || this == SOFAJRAFT;
+        return this == BALSA || this == SEALED || this == JGROUPS || this == SOFAJRAFT;
     }
 
     boolean hasReads() {
-        return this == BALSA || this == SOFAJRAFT || this == RATIS || this == ETCD
+        return this == BALSA || this == SEALED || this == SOFAJRAFT || this == RATIS || this == ETCD
             || this == REDIS;
     }
 
@@ -89,7 +90,7 @@ enum Contender {
             case ETCD -> layout != Layout.JVM && forced;
             case REDIS -> layout == Layout.SOCKETS && forced;
             case BALSA -> layout != Layout.SOCKETS || forced;
-            case JGROUPS, AERON, SOFAJRAFT, RATIS -> layout != Layout.SOCKETS;
+            case SEALED, JGROUPS, AERON, SOFAJRAFT, RATIS -> layout != Layout.SOCKETS;
         };
     }
 
@@ -117,7 +118,7 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, JGROUPS, SOFAJRAFT -> new GateSubject(nodes);
+            case BALSA, SEALED, JGROUPS, SOFAJRAFT -> new GateSubject(nodes);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
             case RATIS -> new RatisSubject(nodes, layout);
             case ETCD -> new EtcdSubject(nodes, false);
@@ -134,7 +135,7 @@ enum Contender {
     /** Starts a node of which {@link #hasMembers()} says so. */
     Member member(int id, Setting setting, Answers answers) throws Exception {
         return switch (this) {
-            case BALSA -> new BalsaMember(id, setting, answers);
+            case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED);
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
             case AERON, RATIS, ETCD, REDIS, FILES, UDP ->
@@ -147,7 +148,7 @@ enum Contender {
         return switch (this) {
             case AERON -> new AeronClusterNode(id, setting, layout);
             case RATIS -> new RatisNode(id, setting, layout);
-            case BALSA, JGROUPS, SOFAJRAFT, ETCD, REDIS, FILES, UDP ->
+            case BALSA, SEALED, JGROUPS, SOFAJRAFT, ETCD, REDIS, FILES, UDP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }
