@@ -61,7 +61,7 @@ final class Changes {
 
     /** Whether somebody waits that the loop has not seen, or whose change has not begun. */
     boolean areWaitedFor() {
-        return !asked.isEmpty() || waiting.stream().anyMatch(one -> !one.begun);
+        return !asked.isEmpty() || (!waiting.isEmpty() && waiting.stream().anyMatch(one -> !one.begun));
     }
 
     /** The end of a cycle. */

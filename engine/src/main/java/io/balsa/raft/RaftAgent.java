@@ -128,7 +128,7 @@ public final class RaftAgent<R> {
         offLoop = new OffLoop(offLoopExecutor);
         snapshots = new Snapshots(config, log, storage.snapshots(), offLoop.new Lane());
         final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;
-        stages = new Stages(clock);
+        stages = applyClock == null ? Stages.withoutClock() : new Stages(applyClock);
         looks = new Looks(config.maxPending());
         applier = new Applier<>(log, storage.snapshots(), snapshots, looks, stateMachine, checks, baton,
             clock, config.applyBudget().toNanos(),

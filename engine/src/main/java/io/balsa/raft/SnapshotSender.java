@@ -76,13 +76,14 @@ final class SnapshotSender implements Rows.Table {
         private long rewoundNs;
         private long pacedNs;
 
-        private final UnsafeBuffer block = new UnsafeBuffer(new byte[BLOCK]);
+        private final UnsafeBuffer block;
         private long blockFrom;
         private int blockLength;
         private boolean reading;
 
         private Transfer(Snapshot snapshot, long nowNs) {
             this.snapshot = snapshot;
+            block = new UnsafeBuffer(new byte[(int) Math.min(BLOCK, snapshot.length())]);
             heardNs = nowNs;
             pacedNs = nowNs;
             rewoundNs = nowNs - REWIND_NS;

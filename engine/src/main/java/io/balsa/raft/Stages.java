@@ -18,6 +18,7 @@ final class Stages {
     private static final long LONGEST_NS = 60_000_000_000L;
     private static final int DIGITS = 2;
     private static final long NOT_YET = -1;
+    private static final Stage[] STAGES = Stage.values();
 
     /** The stages, in the order of a command's way. */
     enum Stage {
@@ -40,8 +41,8 @@ final class Stages {
     }
 
     private final LongSupplier clock;
-    private final Histogram[] filling = histograms();
-    private final Histogram[] shown = histograms();
+    private final Histogram[] filling;
+    private final Histogram[] shown;
     private long windowNs;
 
     private volatile boolean wanting = true;
@@ -57,11 +58,22 @@ final class Stages {
 
     /** @param clock of the node, in nanoseconds */
     Stages(LongSupplier clock) {
-        this.clock = clock;
+        this(clock, STAGES.length);
     }
 
-    private static Histogram[] histograms() {
-        final Histogram[] each = new Histogram[Stage.values().length];
+    private Stages(LongSupplier clock, int measured) {
+        this.clock = clock;
+        filling = histograms(measured);
+        shown = histograms(measured);
+    }
+
+    /** Measures nothing, for a node that has no clock to read within a cycle. */
+    static Stages withoutClock() {
+        return new Stages(() -> 0, 0);
+    }
+
+    private static Histogram[] histograms(int count) {
+        final Histogram[] each = new Histogram[count];
         for (int i = 0; i < each.length; i++) {
             each[i] = new Histogram(LONGEST_NS, DIGITS);
         }
@@ -155,7 +167,9 @@ final class Stages {
     }
 
     private void record(Stage stage, long tookNs) {
-        filling[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, LONGEST_NS));
+        if (stage.ordinal() < filling.length) {
+            filling[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, LONGEST_NS));
+        }
     }
 
     /** Once in a while, with the cycle's time. */
@@ -185,12 +199,14 @@ final class Stages {
 
     /** Of the last window that is over, or of the present one while there is none; without stages that saw nothing. */
     List<RaftStatus.Stage> status() {
+        if (shown.length == 0) {
+            return List.of();
+        }
         final List<RaftStatus.Stage> stages = new ArrayList<>();
-        for (final Stage stage : Stage.values()) {
-            final Histogram over = shown[stage.ordinal()];
-            final Histogram of = over.getTotalCount() > 0 ? over : filling[stage.ordinal()];
+        for (int i = 0; i < shown.length; i++) {
+            final Histogram of = shown[i].getTotalCount() > 0 ? shown[i] : filling[i];
             if (of.getTotalCount() > 0) {
-                stages.add(new RaftStatus.Stage(stage.name().toLowerCase(Locale.ROOT), of.getTotalCount(),
+                stages.add(new RaftStatus.Stage(STAGES[i].name().toLowerCase(Locale.ROOT), of.getTotalCount(),
                     of.getValueAtPercentile(50), of.getValueAtPercentile(99), of.getMaxValue()));
             }
         }

@@ -103,7 +103,12 @@ public record Membership(int level, List<Member> members) {
 
     /** Returns this member, if it is one. */
     public Optional<Member> find(int id) {
-        return members.stream().filter(member -> member.id == id).findFirst();
+        for (int i = 0; i < members.size(); i++) { // no stream: the loop thread asks in each cycle of a change
+            if (members.get(i).id == id) {
+                return Optional.of(members.get(i));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the same members at another level. */

@@ -44,9 +44,11 @@ public final class Registers implements StateMachine<Long> {
                 out.writeLong(register);
             }
             out.writeLong(frozenHash);
-            for (int i = ballast(frozenHash); i > 0; i--) {
-                out.writeByte((int) Mix.in(frozenHash, i));
+            final byte[] ballast = new byte[ballast(frozenHash)];
+            for (int i = 0; i < ballast.length; i++) {
+                ballast[i] = (byte) Mix.in(frozenHash, ballast.length - i);
             }
+            out.write(ballast);
         });
     }
 
@@ -57,8 +59,10 @@ public final class Registers implements StateMachine<Long> {
             registers[i] = in.readLong();
         }
         stateHash = in.readLong();
-        for (int i = ballast(stateHash); i > 0; i--) {
-            if (in.readByte() != (byte) Mix.in(stateHash, i)) {
+        final byte[] ballast = new byte[ballast(stateHash)];
+        in.readFully(ballast);
+        for (int i = ballast.length; i > 0; i--) {
+            if (ballast[ballast.length - i] != (byte) Mix.in(stateHash, i)) {
                 throw new IOException("the ballast differs, " + i + " bytes before its end");
             }
         }

@@ -70,6 +70,8 @@ public final class SimLog implements RaftLog {
     }
 
     private static final int MARGIN = 24;
+    /** So many bytes of an entry are overwritten after each read. */
+    private static final int SPOILED = 64;
     /** What an entry takes beside its command, for the bytes that are kept when the log is compacted. */
     private static final long ENTRY_OVERHEAD = 32;
 
@@ -90,6 +92,7 @@ public final class SimLog implements RaftLog {
     private long roomGranted;
     private boolean forcing;
     private LogEntry report;
+    private LogEntry inScratch;
     private boolean appended;
     private String failure;
     private boolean closed;
@@ -334,10 +337,12 @@ public final class SimLog implements RaftLog {
         if (scratch.capacity() < length + MARGIN) {
             scratch.wrap(new byte[2 * length + MARGIN]);
         }
-        scratch.putBytes(MARGIN, entry.command());
+        // A long entry is read once for each part that is sent: only its spoiled beginning is copied again.
+        scratch.putBytes(MARGIN, entry.command(), 0, entry == inScratch ? Math.min(length, SPOILED) : length);
+        inScratch = entry;
         final boolean taken = consumer.onEntry(entry.index(), entry.term(), entry.kind(), scratch, MARGIN, length);
         // whoever keeps the buffer beyond the call shall notice
-        scratch.setMemory(MARGIN, Math.min(length, 64), (byte) 0x5A);
+        scratch.setMemory(MARGIN, Math.min(length, SPOILED), (byte) 0x5A);
         return taken;
     }
 

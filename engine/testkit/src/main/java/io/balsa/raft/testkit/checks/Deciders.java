@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.checks;
 
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Who decides for a group, as the entries of its log say it, or as it was founded where none does. */
 public final class Deciders {
     private final Set<Integer> founders;
+    private final Map<LogEntry, List<Set<Integer>>> decoded = new IdentityHashMap<>();
 
     public Deciders(Set<Integer> founders) {
         this.founders = Set.copyOf(founders);
@@ -29,6 +32,10 @@ public final class Deciders {
         if (configuration == null) {
             return List.of(founders);
         }
+        return decoded.computeIfAbsent(configuration, Deciders::setsOf);
+    }
+
+    private static List<Set<Integer>> setsOf(LogEntry configuration) {
         final Membership members = members(configuration);
         final Set<Integer> now = new TreeSet<>();
         final Set<Integer> before = new TreeSet<>();
@@ -57,8 +64,16 @@ public final class Deciders {
 
     /** Whether those that {@code agree} are a majority of each set. */
     public boolean decide(LogEntry configuration, IntPredicate agree) {
-        return by(configuration).stream()
-            .allMatch(set -> set.stream().filter(agree::test).count() > set.size() / 2);
+        for (final Set<Integer> voters : by(configuration)) {
+            int agreeing = 0;
+            for (final int voter : voters) {
+                agreeing += agree.test(voter) ? 1 : 0;
+            }
+            if (agreeing <= voters.size() / 2) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether they are by some configuration that can have counted when this entry was committed. */
