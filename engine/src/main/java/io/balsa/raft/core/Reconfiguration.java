@@ -144,10 +144,16 @@ final class Reconfiguration implements Rows.Table {
                 catchUp.follow(Long.numberOfTrailingZeros(rest), nowNs);
             }
             if (isNextPossible() && areClose(newcomers, newest, nowNs) && isMajorityUp(newest, nowNs)) {
-                append(newest.joint());
+                beginJointPhase(newest, nowNs);
             }
         } else if (isNextPossible()) {
             append(newest.settled());
+        }
+    }
+
+    private void beginJointPhase(Configuration learning, long nowNs) {
+        if (append(learning.joint()) != Administration.NOT_NOW) {
+            rounds.awaitNewVoters(nowNs);
         }
     }
 

@@ -20,6 +20,7 @@ final class Rounds implements Rows.Table {
     private long current;
     private long lastTicket;
     private long confirmed;
+    private long patientUntilNs;
 
     Rounds(Rows rows, Peers peers, Electorate electorate, long electionTimeoutNs) {
         this.peers = peers;
@@ -88,7 +89,18 @@ final class Rounds implements Rows.Table {
         return confirmed;
     }
 
+    /**
+     * Gives the new voters of a joint phase one timeout to be heard. A newcomer answers as a voter only once it has the
+     * entry that begins the phase.
+     */
+    void awaitNewVoters(long nowNs) {
+        patientUntilNs = nowNs + electionTimeoutNs;
+    }
+
     boolean quorumIsLost(long nowNs) {
+        if (nowNs < patientUntilNs) {
+            return false;
+        }
         // Compared, not subtracted: where most servers do not count, what a majority has reached is Long.MIN_VALUE.
         return electorate.reached(echoed, peers.counts, nowNs) < nowNs - electionTimeoutNs;
     }

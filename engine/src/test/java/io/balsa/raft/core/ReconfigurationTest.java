@@ -144,6 +144,27 @@ class ReconfigurationTest {
         assertVoters(leader, 1, 2, 3, 4);
     }
 
+    /** Server 1 has led alone for a while, and has just begun the joint phase with a second voter. */
+    private Server leaderThatNeedsItsNewcomer() {
+        final Server leader = server(1).of(2).foundedBy(1, said).withNoOp().withCheckQuorum().waits(0).persists();
+        leader.waits(10 * TIMEOUT_MS).hears(new Message.Greeting(2, true));
+        leader.changesTo(1, 2).persists().hears(ack(2, 2).ofNonVoter()).waits(1).hears(ack(2, 2).ofNonVoter());
+        assertVoters(leader, 1, 2);
+        return leader;
+    }
+
+    @Test
+    @DisplayName("a leader stays as the joint phase begins, though the newcomer that it needs is no voter yet")
+    void aLeaderStaysAsTheJointPhaseBegins() {
+        leaderThatNeedsItsNewcomer().waits(1).hasRole(Role.LEADER).persists().hears(ack(2, 3)).committed(3);
+    }
+
+    @Test
+    @DisplayName("a leader whose new voter stays silent steps down after an election timeout")
+    void aLeaderWhoseNewVoterIsSilentStepsDown() {
+        leaderThatNeedsItsNewcomer().waits(TIMEOUT_MS - 1).hasRole(Role.LEADER).waits(1).hasRole(Role.FOLLOWER);
+    }
+
     @Test
     @DisplayName("a newcomer that lost what it had promised, or began anew since, is not close, however quick it is")
     void aNewcomerThatLostSomethingIsNotClose() {
