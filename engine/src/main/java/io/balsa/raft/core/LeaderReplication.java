@@ -167,6 +167,8 @@ final class LeaderReplication {
             peers.nextIndex[row] = Math.max(peers.nextIndex[row], verifiedIndex + 1);
         } else if (verifiedIndex >= peers.probedIndex[row]) {
             peers.streamFrom(row, verifiedIndex + 1);
+        } else if (advanced && matchIndex == peers.nextIndex[row] - 1) {
+            peers.sentNs[row] = nowNs - resendNs; // its disk has caught up: it has room for a probe that it dropped
         }
         return advanced;
     }

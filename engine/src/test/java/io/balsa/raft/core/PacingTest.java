@@ -61,6 +61,15 @@ class PacingTest {
     }
 
     @Test
+    @DisplayName("a probe is repeated at once when the follower's disk has caught up, and not at each answer")
+    void aProbeIsRepeatedWhenTheDiskHasCaughtUp() {
+        final Server s1 = server(1).withLogTerms(1, 1).withNoOp().leadingTerm(2).waits(1).forgets();
+        s1.hears(ack(2, 1)).doesNotSay("to 2");
+        s1.hears(ack(2, 2)).saysAmongOthers("to 2: append, term 2, prev 2/1, commit 0 [3/2]");
+        s1.forgets().waits(1).hears(ack(2, 2)).doesNotSay("to 2");
+    }
+
+    @Test
     @DisplayName("so it is with a probe")
     void aProbeThatWasNotTakenIsTriedAgain() {
         final Server s1 = server(1).withLogTerms(1, 1).whenSendingTo(2, Effects.NOT_NOW).leadingTerm(2);
