@@ -1,120 +1,106 @@
 package io.balsa.raft;
 
 import java.nio.ByteOrder;
-import java.util.function.LongSupplier;
 
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.core.Rows;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Timed;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The time that all members agree on, as entries of the log say it: see {@link Timed}. Followers tell the leader what
- * their clocks show. It writes down the greatest time that the clocks of a majority have reached, if that is later than
- * what was written before: so it never falls, no single clock can set it forward, and a leader that knows too few
- * clocks lets it stand.
+ * Writes the time that all members agree on into the leader's log, before commands and for timers: see {@link Timed}.
+ * It is that of {@link Clocks}, if that is later than what was written before, so it never falls.
  *
  * <p>A new leader writes none before the entry that opens its term is applied: only then it has seen all times that its
- * predecessors wrote.
+ * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old.
  */
-final class ClusterTime implements Rows.Table {
-    private static final long NS_PER_MS = 1_000_000;
-
+final class ClusterTime {
     private final RaftCore core;
     private final Configurations configurations;
+    private final Registrar registrar;
     private final RaftLog log;
-    private final Links links;
-    private final Outbox outbox;
     private final Applier<?> applier;
-    private final Timed machine;
     private final TimedCall<?> call;
-    private final LongSupplier cycleNs;
-    private final long heartbeatNs;
+    private final Clocks clocks;
+    private final long patienceNs;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[Long.BYTES]);
-
-    /** What each peer's clock showed last, and when that came. */
-    private final long[] toldMs = new long[Rows.MAX];
-    private final long[] heardNs = new long[Rows.MAX];
-    private final boolean[] isKnown = new boolean[Rows.MAX];
-    /** What it may show now. */
-    private final long[] shownMs = new long[Rows.MAX];
-    private long sentNs;
     private long writtenMs;
     private long writtenIndex;
     private long writtenTerm;
+    /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
+    private long waitTerm;
+    private long waitNs;
 
-    /** @param cycleNs the time of the present cycle */
-    ClusterTime(RaftCore core, Configurations configurations, RaftLog log, Links links, Outbox outbox,
-                Applier<?> applier, Timed machine, TimedCall<?> call, LongSupplier cycleNs, long heartbeatNs) {
+    ClusterTime(RaftCore core, Configurations configurations, Registrar registrar, RaftLog log, Applier<?> applier,
+                TimedCall<?> call, Clocks clocks, RaftConfig config) {
         this.core = core;
         this.configurations = configurations;
+        this.registrar = registrar;
         this.log = log;
-        this.links = links;
-        this.outbox = outbox;
         this.applier = applier;
-        this.machine = machine;
         this.call = call;
-        this.cycleNs = cycleNs;
-        this.heartbeatNs = heartbeatNs;
-        sentNs = cycleNs.getAsLong() - heartbeatNs;
-        links.rows().register(this);
-    }
-
-    @Override
-    public void clear(int row) {
-        isKnown[row] = false;
-        toldMs[row] = 0;
-        heardNs[row] = 0;
-        shownMs[row] = 0;
+        this.clocks = clocks;
+        patienceNs = config.electionTimeout().toNanos();
     }
 
     /** A follower tells what its clock shows. */
     void onClock(int row, long millis) {
-        toldMs[row] = millis;
-        heardNs[row] = cycleNs.getAsLong();
-        isKnown[row] = true;
+        clocks.onClock(row, millis);
     }
 
     /**
-     * Called in every cycle before commands are taken.
+     * Writes the time if a timer is due. Called in every cycle before commands are taken.
      *
-     * @param commandsWait whether there are any
      * @return how many entries were written
      */
-    int look(boolean commandsWait) {
+    int look() {
         if (core.role() != Role.LEADER) {
-            tellLeader();
+            clocks.tellLeader();
             return 0;
         }
-        if (!(commandsWait || isTimerDue()) || !mayWrite()) {
+        if (!hasTimer() || !core.takesCommands() || isOfLevel1() || !knowsLastTime()) {
             return 0;
         }
-        final long agreedMs = agreedMs();
-        if (agreedMs <= writtenMs || log.roomFor(Long.BYTES) != RaftLog.Room.YES) {
-            return 0;
-        }
-        writtenMs = agreedMs;
-        writtenIndex = core.propose();
-        entry.putLong(0, agreedMs, ByteOrder.LITTLE_ENDIAN);
-        AppendCheck.requireAt(writtenIndex, log.append(core.currentTerm(), RaftLog.TIME, entry, 0, Long.BYTES));
-        return 1;
+        final long agreedMs = clocks.agreedMs();
+        return call.wakeAt <= agreedMs && agreedMs > writtenMs && write(agreedMs) ? 1 : 0;
     }
 
-    private void tellLeader() {
-        final int leader = core.leaderId() < 0 ? -1 : links.rowOf(core.leaderId());
-        if (leader >= 0 && cycleNs.getAsLong() - sentNs >= heartbeatNs) {
-            sentNs = cycleNs.getAsLong();
-            outbox.clock(leader, machine.ownClock());
+    /**
+     * Writes the time for the commands that the leader is about to append, if it has moved.
+     *
+     * @return false if they are to wait
+     */
+    boolean precedeCommands() {
+        if (isOfLevel1()) {
+            return hasWaitedEnough() || !registrar.raisesByItself();
         }
+        if (!knowsLastTime()) {
+            return core.lastTerm() != core.currentTerm(); // without no-ops, a command has to open the term
+        }
+        final long agreedMs = clocks.agreedMs();
+        if (agreedMs == Clocks.UNKNOWN) {
+            return hasWaitedEnough();
+        }
+        waitTerm = 0;
+        return agreedMs <= writtenMs || write(agreedMs);
     }
 
-    private boolean mayWrite() {
-        if (!core.takesCommands() || ((Members) configurations.newest()).level() == 1) {
-            return false;
+    /** Bounds the wait for other members: those whose state machine wants no time never tell their clocks. */
+    private boolean hasWaitedEnough() {
+        if (waitTerm != core.currentTerm()) {
+            waitTerm = core.currentTerm();
+            waitNs = clocks.nowNs();
         }
+        return clocks.nowNs() - waitNs >= patienceNs;
+    }
+
+    private boolean isOfLevel1() {
+        return ((Members) configurations.newest()).level() == 1;
+    }
+
+    private boolean knowsLastTime() {
         if (writtenTerm != core.currentTerm()) {
             if (applier.isAway() || applier.appliedTerm() != core.currentTerm()) {
                 return false;
@@ -126,23 +112,19 @@ final class ClusterTime implements Rows.Table {
         return true;
     }
 
-    /**
-     * The greatest time that the clocks of a majority have reached; far in the past while too few are known. A peer's
-     * clock is taken to go on after it was told of, but not for long: the clock that measures it may jump.
-     */
-    private long agreedMs() {
-        for (int row = 0; row < links.rows().count(); row++) {
-            shownMs[row] =
-                toldMs[row] + Math.min(cycleNs.getAsLong() - heardNs[row], 2 * heartbeatNs) / NS_PER_MS;
+    /** Returns false if the log has no room now. */
+    private boolean write(long millis) {
+        if (log.roomFor(Long.BYTES) != RaftLog.Room.YES) {
+            return false;
         }
-        return core.reached(shownMs, isKnown, machine.ownClock());
+        writtenMs = millis;
+        writtenIndex = core.propose();
+        entry.putLong(0, millis, ByteOrder.LITTLE_ENDIAN);
+        AppendCheck.requireAt(writtenIndex, log.append(core.currentTerm(), RaftLog.TIME, entry, 0, Long.BYTES));
+        return true;
     }
 
-    /** One that is due and was written down, but is not applied yet, still stands in the machine's state. */
-    private boolean isTimerDue() {
-        return hasTimer() && call.wakeAt <= agreedMs();
-    }
-
+    /** A timer whose time was written down, but is not applied yet, still stands in the machine's state. */
     private boolean hasTimer() {
         return !applier.isAway() && call.wakeAt != Timed.NEVER
             && (writtenTerm != core.currentTerm() || writtenIndex <= applier.appliedIndex());
@@ -151,15 +133,8 @@ final class ClusterTime implements Rows.Table {
     /** When {@link #look} has something to do although nothing has come. */
     long dueNs() {
         if (core.role() != Role.LEADER) {
-            return core.leaderId() < 0 ? Long.MAX_VALUE : sentNs + heartbeatNs;
+            return clocks.readingDueNs();
         }
-        if (!hasTimer()) {
-            return Long.MAX_VALUE;
-        }
-        final long agreedMs = agreedMs();
-        final long longestMs = heartbeatNs / NS_PER_MS; // by then more clocks may be known, or the followers' news
-        final long leftMs =
-            agreedMs == Long.MIN_VALUE ? longestMs : Math.clamp(call.wakeAt - agreedMs, 0, longestMs);
-        return cycleNs.getAsLong() + leftMs * NS_PER_MS;
+        return hasTimer() && !isOfLevel1() ? clocks.dueNs(call.wakeAt) : Long.MAX_VALUE;
     }
 }

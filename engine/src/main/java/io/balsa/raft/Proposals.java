@@ -173,11 +173,16 @@ class Proposals<R> {
     /** The ring drops a record whose handling throws, so its caller is answered first: nobody else knows the slot. */
     private RaftLog.Room roomFor(int commandLength, int slot) {
         try {
-            return log.roomFor(commandLength);
+            return roomFor(commandLength);
         } catch (Throwable e) {
             callers.rejected(slot, Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
             throw e;
         }
+    }
+
+    /** Says whether the leader can append a command of this length now. */
+    RaftLog.Room roomFor(int commandLength) {
+        return log.roomFor(commandLength);
     }
 
     /** Answers the caller that proposed this entry, if that was here and in this leadership. */

@@ -149,9 +149,14 @@ public final class RaftAgent<R> {
         callers = new Callers(slots);
         reads = new Reads(core, configurations, links, outbox, callers, config.maxPending(),
             config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());
+        final int level = Math.min(storage.newestLevel(), Membership.NEWEST_LEVEL);
+        final String address = transport.addressOf(config.nodeId());
+        registrar = new Registrar(core, log, configurations, links, credentials,
+            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), level,
+            config.noOpPerTerm(), config.electionTimeout().toNanos());
         final Optional<ClusterTime> time = applier.call() instanceof TimedCall<R> call
-            ? Optional.of(new ClusterTime(core, configurations, log, links, outbox, applier, (Timed) stateMachine, call,
-                () -> this.nowNs, config.heartbeatInterval().toNanos()))
+            ? Optional.of(new ClusterTime(core, configurations, registrar, log, applier, call,
+                new Clocks(core, links, outbox, (Timed) stateMachine, () -> this.nowNs, config), config))
             : Optional.empty();
         proposals = time.isPresent()
             ? new TimedProposals<>(config, core, log, reads, slots, callers, stages, time.get())
@@ -163,14 +168,9 @@ public final class RaftAgent<R> {
         inbox =
             new Inbox(core, log, links, outbox, checks, trouble, receiver, sender, reads, time, storage, credentials,
                 new Greetings(core, links, outbox, trouble, storage, credentials, whereabouts, configurations));
-        final int level = Math.min(storage.newestLevel(), Membership.NEWEST_LEVEL);
-        final String address = transport.addressOf(config.nodeId());
         outbox.introduceItself(
             new Introduction(core, configurations, credentials, whereabouts, identity, recovers, level, address),
             core::persistedIndex);
-        registrar = new Registrar(core, log, configurations, links, credentials,
-            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), level,
-            config.noOpPerTerm(), config.electionTimeout().toNanos());
         acquaintance = new Acquaintance(core, configurations, links, outbox, trouble, whereabouts, transport,
             config.electionTimeout().toNanos());
         handOvers = new HandOvers(core);

@@ -59,10 +59,15 @@ final class Registrar {
             final Members newest = newest();
             if (newest.level() > 1) {
                 writeNews(newest, nowNs);
-            } else if (raisesNewGroups && isNewGroup() && allKnowTheNewestLevel(newest, nowNs)) {
+            } else if (raisesByItself() && allKnowTheNewestLevel(newest, nowNs)) {
                 core.administration().change(upgraded(), nowNs);
             }
         }
+    }
+
+    /** Whether this leader takes its group from level 1 to the newest as soon as all members have answered. */
+    boolean raisesByItself() {
+        return raisesNewGroups && isNewGroup();
     }
 
     private void writeNews(Members newest, long nowNs) {

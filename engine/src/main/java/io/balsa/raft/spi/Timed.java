@@ -8,6 +8,9 @@ import org.jspecify.annotations.NullMarked;
  * due. It never falls, whoever leads, and is no greater than what the clocks of a majority have reached: one wrong
  * clock sets nothing. It lags by a heartbeat interval or two, and stands still while a majority's clocks are not known.
  *
+ * <p>Commands at a new leader wait until it can tell the time. For the clocks of other members, and in a new group for
+ * all its founders, they wait an election timeout at most; then they are applied at the time that was told last.
+ *
  * <p>The time of a command is what {@link #now} says when it is applied. Timers are the machine's own state, as all
  * else is: it fires in {@link #onTime} what is due, in an order of its own, and says in {@link #wakeAt} when the next
  * one is. A group that an older program has founded knows no time before it is upgraded ({@code Change.upgrade}).

@@ -165,6 +165,13 @@ final class AgentGroup {
 
     /** Node {@code id} is elected and has committed all of its log: the others' clocks stand still until it leads. */
     RaftAgent<Long> elect(int id) {
+        winsElection(id);
+        runsUntil(() -> agent(id).status().commitIndex() == agent(id).status().lastIndex(), "its no-op is committed");
+        return agent(id);
+    }
+
+    /** As {@link #elect}, up to the cycle in which it begins to lead. */
+    void winsElection(int id) {
         for (int a = 1; a <= agents.size(); a++) {
             for (int b = a + 1; b <= agents.size(); b++) {
                 network.cut(a, b);
@@ -179,8 +186,6 @@ final class AgentGroup {
                 work(other);
             }
         }
-        runsUntil(() -> agent(id).status().commitIndex() == agent(id).status().lastIndex(), "its no-op is committed");
-        return agent(id);
     }
 
     /** Node 3 lets node 1 know of a newer term, by a vote it denies. */
@@ -236,11 +241,13 @@ final class AgentGroup {
         int committed;
         int rejected;
         int indeterminate;
+        Long lastReply;
         Outcome.Reason lastReason;
 
         @Override
         public void onCommitted(long index, Long reply) {
             committed++;
+            lastReply = reply;
         }
 
         @Override

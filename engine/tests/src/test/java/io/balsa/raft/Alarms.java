@@ -19,10 +19,21 @@ final class Alarms implements StateMachine<Long>, Timed {
     private long now;
     private long rung;
     private long digest;
+    private long clockMs;
 
     /** How many have rung. */
     long rung() {
         return rung;
+    }
+
+    /** Sets this member's own clock, which stands still otherwise. The simulator brings its own. */
+    void setClock(long millis) {
+        clockMs = millis;
+    }
+
+    @Override
+    public long ownClock() {
+        return clockMs;
     }
 
     @Override
