@@ -18,6 +18,8 @@ final class Acquaintance {
     private final Whereabouts whereabouts;
     private final Transport transport;
     private final long electionTimeoutNs;
+    /** When this node asks its peers for the leader, unless it hears one before; 0 while it does. */
+    private long askNs;
 
     Acquaintance(RaftCore core, Configurations configurations, Links links, Outbox outbox, QuorumTrouble trouble,
                  Whereabouts whereabouts, Transport transport, long electionTimeoutNs) {
@@ -44,6 +46,7 @@ final class Acquaintance {
 
     /** Called at intervals. */
     void lookForSilentPeers(long nowNs) {
+        askForLeader(nowNs);
         final int leader = core.role() == Role.FOLLOWER ? links.rowOf(core.leaderId()) : -1;
         final boolean followsSomebody = leader >= 0 && !links.isSilent(leader, 2 * electionTimeoutNs, nowNs);
         for (int row = 0; row < links.rows().count(); row++) {
@@ -54,6 +57,21 @@ final class Acquaintance {
                 }
                 forgetStranger(row, nowNs);
             }
+        }
+    }
+
+    /**
+     * Greets also the peers that answer while this node lacks a leader. Their greetings say where it is, and where both
+     * have moved, neither finds the other without that.
+     */
+    private void askForLeader(long nowNs) {
+        if (!core.belonging().lacksLeader()) {
+            askNs = 0;
+        } else if (nowNs >= askNs) {
+            if (askNs != 0) {
+                links.greetAgain();
+            }
+            askNs = nowNs + 2 * electionTimeoutNs;
         }
     }
 

@@ -140,6 +140,10 @@ final class Greetings {
         }
         if (!links.onHello(row, envelope.fromBoot(), envelope.toBoot(), hello.storeId(), hello.keptTerm(),
             hello.keptIndex(), hello.advertised())) {
+            if (header.version() >= HelloDecoder.speaksSinceVersion()
+                && !links.isFormerRun(row, envelope.fromBoot(), hello.storeId())) {
+                whereabouts.onHello(envelope.from(), hello.at()); // or the answer would go to where it was before
+            }
             greetAnyRun(row, nowNs);
             return false;
         }

@@ -140,8 +140,7 @@ final class Links implements Rows.Table {
      */
     boolean onHello(int row, long fromBoot, long toBoot, long fromStore, long keptTerm, long keptIndex, String says) {
         final boolean toFormerRun = toBoot != UNKNOWN && toBoot != ownBoot;
-        // The runs of one store are ordered; another store under the same id is a wiped or replaced server.
-        if (toFormerRun || (fromStore == storeId[row] && isNoLaterRun(fromBoot, boot[row]))) {
+        if (toFormerRun || isFormerRun(row, fromBoot, fromStore)) {
             return false;
         }
         if (fromBoot != boot[row]) { // what this very run has promised since, it need not have kept when it began
@@ -157,6 +156,11 @@ final class Links implements Rows.Table {
         advertised[row] = says;
         answered[row] |= toBoot == ownBoot && !olderCopy[row];
         return true;
+    }
+
+    /** Whether a later run of this store is known. Another store under the same id is a wiped or replaced server. */
+    boolean isFormerRun(int row, long fromBoot, long fromStore) {
+        return fromStore == storeId[row] && isNoLaterRun(fromBoot, boot[row]);
     }
 
     /**

@@ -257,7 +257,8 @@ final class Snapshots {
     }
 
     RaftStatus.Snapshots status() {
-        return new RaftStatus.Snapshots(newest.map(Snapshot::index).orElse(0L), log.firstIndex(), taken, installed,
+        final long index = newest.isPresent() ? newest.get().index() : 0;
+        return new RaftStatus.Snapshots(index, log.firstIndex(), taken, installed,
             writing, received, receiving, failure);
     }
 }

@@ -143,7 +143,7 @@ final class Stages {
         return atIndex == index && !follower;
     }
 
-    /** @return when that was, to be handed to {@link #answered} */
+    /** Returns when the command was applied, to be handed to {@link #answered}. */
     long applied() {
         final long nowNs = clock.getAsLong();
         record(Stage.APPLY, nowNs - committedNs);
@@ -166,6 +166,7 @@ final class Stages {
         wanting = true;
     }
 
+    @SuppressWarnings("EnumOrdinal") // the arrays are made from the same enum
     private void record(Stage stage, long tookNs) {
         if (stage.ordinal() < filling.length) {
             filling[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, LONGEST_NS));

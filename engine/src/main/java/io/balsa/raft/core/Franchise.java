@@ -101,6 +101,9 @@ final class Franchise {
 
     /** Whether this member must still say something of that, for this server to be a voter again. */
     boolean awaitsWordOf(int member) {
+        if (!readmission.isPending()) {
+            return false;
+        }
         final int row = rows.rowOf(member);
         return readmission.awaitsTermOf(row) || (!state.voter && unsafeRecovery.awaits(row));
     }

@@ -17,7 +17,7 @@ final class Readmission implements Rows.Table {
     private final boolean forgotVotes;
     private long heardRows;
     private boolean pending;
-    private long highestTerm;
+    private final long[] termOf = new long[Rows.MAX];
 
     /**
      * @param pending     whether this server waits to become a voter
@@ -34,12 +34,18 @@ final class Readmission implements Rows.Table {
     @Override
     public void clear(int row) {
         heardRows &= ~(1L << row);
+        termOf[row] = 0;
     }
 
     /** A member that knows of this very run is in this term. */
     void onTerm(int row, long term) {
         heardRows |= 1L << row;
-        highestTerm = Math.max(highestTerm, term);
+        termOf[row] = Math.max(termOf[row], term);
+    }
+
+    /** Whether this server waits to become a voter again. */
+    boolean isPending() {
+        return pending;
     }
 
     /** Whether this member must still say which term it is in. */
@@ -55,7 +61,16 @@ final class Readmission implements Rows.Table {
      */
     boolean isDue(long confirmedIndex, long heldIndex) {
         return pending && heldIndex >= confirmedIndex
-            && (!forgotVotes || (unheardRows() == 0 && state.currentTerm >= highestTerm));
+            && (!forgotVotes || (unheardRows() == 0 && state.currentTerm >= highestTerm(electorate.others())));
+    }
+
+    /** Only voters are waited for: the term of a removed server deposes no leader, so none may ever reach it. */
+    private long highestTerm(long rows) {
+        long highest = 0;
+        for (long rest = rows; rest != 0; rest &= rest - 1) {
+            highest = Math.max(highest, termOf[Long.numberOfTrailingZeros(rest)]);
+        }
+        return highest;
     }
 
     private long unheardRows() {
@@ -74,6 +89,7 @@ final class Readmission implements Rows.Table {
      * @return whether term and vote may have changed: it enters the latest term in which it may have voted
      */
     boolean voteUnsafely() {
+        final long highestTerm = highestTerm(heardRows);
         if (forgotVotes && state.currentTerm < highestTerm) {
             state.enterTerm(highestTerm);
         }

@@ -11,6 +11,8 @@ import static io.balsa.raft.core.Server.server;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
+
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +78,17 @@ class ReadmissionTest {
         s3.hears(readmission(3)).saysNothing();
         s3.hears(append(2, TERM + 3).after(3, 4).entries(7)).persists().forgets();
         s3.hears(new Message.Readmission(2, TERM + 3, 4)).says("be a voter, term 7, vote spent");
+    }
+
+    @Test
+    @DisplayName("the term of a removed server does not hold it back: no leader would ever reach that")
+    void theTermOfARemovedServerDoesNotHoldItBack() {
+        final Server s3 = server(3).of(4).foundedBy(3, new HashMap<>()).beingRebuilt(true)
+            .hears(append(1, TERM).entries(2, 4, 4)).persists().forgets();
+        s3.core().onTermOf(1, TERM);
+        s3.core().onTermOf(2, TERM);
+        s3.core().onTermOf(4, TERM + 3);
+        s3.hears(readmission(3)).says("be a voter, term 4, vote spent");
     }
 
     @Test

@@ -14,15 +14,17 @@ import io.balsa.raft.testkit.Simulation;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Time and timers that all members agree on. */
+/** Time and timers that all members agree on, in groups whose members change and read everywhere. */
 class ClusterTimeTest {
     private static final long SEEDS = 50;
     private static final long SOAK_SEEDS = 1_000;
     private static final long YEAR_MS = 365L * 24 * 3_600_000;
 
     private final Simulation<Long> simulation = Simulation.of(Alarms::new, Registers::command)
-        .withGroupSizes(1, 3, 3, 3, 5).withNewcomers(2)
+        .withGroupSizes(1, 3, 3, 3, 5).withNewcomers(2).withReadings()
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=ClusterTimeTest -Dseed=" + seed);
 
     @Test
@@ -71,6 +73,26 @@ class ClusterTimeTest {
             group.lab.sleep(5_000);
             assertEquals(lastIndex, group.lab.status(0).orElseThrow().lastIndex());
         }
+    }
+
+    @Test
+    @DisplayName("a test turns the time by turning the clocks of a majority")
+    void aTestTurnsTheTime() {
+        try (Group group = new Group()) {
+            group.lab.turnClock(0, YEAR_MS);
+            group.lab.turnClock(1, YEAR_MS);
+            group.isAboutRight(group.commit() - YEAR_MS);
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}: {1}")
+    @CsvSource({
+        "4000640, leader and follower look for each other at former addresses",
+        "4001559, a learner that has moved greets a former run of the leader",
+        "4003553, a rebuilt server hears the term of a removed one",
+        "4005449, learners whose logs take little at once catch up in time"})
+    void aSeedThatFoundAFaultHolds(long seed, String fault) {
+        assertTrue(simulation.run(seed).committed() > 0, fault);
     }
 
     /** Three servers and their machines. */

@@ -61,6 +61,12 @@ class LivingClusterTest {
     }
 
     @Test
+    @DisplayName("a learner that has moved and knows no other member is found once the operator names its address")
+    void aLearnerThatKnowsNoMemberIsMovedByTheOperator() {
+        assertTrue(simulation.run(3_000_781).committed() > 0);
+    }
+
+    @Test
     void membersChangeAndLeadersHandOver() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertTrue(totals.changes() > 20 && totals.successions() > 1, totals.toString());

@@ -3,7 +3,9 @@ package io.balsa.raft;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -63,9 +65,18 @@ final class Loopback {
     final class Port implements Transport {
         @Override
         public boolean locate(int peer, String address) {
+            located.put(peer, address);
             return peer >= 1 && peer <= ports.size();
         }
 
+        @Override
+        public String addressOf(int member) {
+            return member == id ? at : located.getOrDefault(member, "");
+        }
+
+        /** Where peers must look for this node; empty: they find it anywhere. */
+        String at = "";
+        private final Map<Integer, String> located = new HashMap<>();
         private final int id;
         private final ManyToOneRingBuffer[] inbound = new ManyToOneRingBuffer[STREAMS];
         private final MessageHandler onMessage = this::onMessage;
@@ -126,7 +137,8 @@ final class Loopback {
                 ((MutableDirectBuffer) buffer).putByte(offset + length - 1,
                     (byte) ~buffer.getByte(offset + length - 1));
             }
-            if (!loses[to - 1][stream] && !port(to).inbound[stream].write(1, buffer, offset, length)) {
+            final boolean isFound = port(to).at.isEmpty() || port(to).at.equals(addressOf(to));
+            if (isFound && !loses[to - 1][stream] && !port(to).inbound[stream].write(1, buffer, offset, length)) {
                 return BACK_PRESSURED;
             }
             if (stream == APPEND) {

@@ -192,9 +192,28 @@ final class Operator<R> {
             .map(process -> process.agent().status()).max(Comparator.comparingLong(RaftStatus::term));
     }
 
-    /** The world is sound again, and somebody tidies up: ends a change that waits for a server which cannot join. */
+    /** Does what only an operator can, once the world is sound: ends a change whose newcomer cannot join. */
     void tidyUp() {
+        leaderStatus().ifPresent(this::locateStrays);
         leaderStatus().filter(status -> status.members().membership().members().stream().anyMatch(Member::willVote))
             .ifPresent(status -> ask(world.nodes().get(status.nodeId()), Change.cancel()));
+    }
+
+    /**
+     * Tells the leader where a member is that has moved and knows none of the others, since it has lost its directory
+     * or was away while all were replaced. No message could bring them together.
+     */
+    private void locateStrays(RaftStatus leader) {
+        final Membership members = leader.members().membership();
+        for (final Member member : members.members()) {
+            final String address = world.network().addressOf(member.id());
+            final boolean knowsNone = world.nodes().get(member.id()).process()
+                .filter(process -> process.agent().status().peers().stream()
+                    .allMatch(peer -> members.find(peer.nodeId()).isEmpty()))
+                .isPresent();
+            if (knowsNone && !address.equals(member.address())) {
+                ask(world.nodes().get(leader.nodeId()), Change.move(member.id(), address));
+            }
+        }
     }
 }

@@ -53,7 +53,9 @@ final class SimClients<R> {
         final long mean = cluster.plan().meanOfferNs();
         world.schedule().after(random.nextLong(2 * mean + 1), () -> {
             if (!stopped) {
-                reads.onTime(world.schedule().now());
+                if (readings) {
+                    reads.onTime(world.schedule().now());
+                }
                 final SimNode<R> node = cluster.draw(random, 0.7);
                 final int operations = 1 + random.nextInt(cluster.plan().burst());
                 for (int i = 0; i < operations; i++) {

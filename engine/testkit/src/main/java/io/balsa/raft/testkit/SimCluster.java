@@ -53,6 +53,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     SimReport run() {
         try {
             transcript.line(0, 0, plan.toString());
+            turnOneClock();
             world.startWithin(plan.timeoutNs());
             clients.start();
             nemesis.start();
@@ -64,6 +65,15 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             final String when = " [seed " + plan.seed() + ", event " + schedule.executed() + ", "
                 + schedule.now() / 1_000_000 + " ms]; replay: " + simulation.replay().apply(plan.seed());
             throw new Violation(world.firstOf(broken).getMessage() + when, broken);
+        }
+    }
+
+    /** Sets one server's wall clock wrong, by anything from milliseconds to a year, in every other run. */
+    private void turnOneClock() {
+        final RandomGenerator random = new SplittableRandom(Mix.in(plan.seed(), 3));
+        if (random.nextBoolean()) {
+            final long mostMs = 1L << random.nextInt(36);
+            nodes.get(random.nextInt(nodes.size())).turnClock(random.nextLong(-mostMs, mostMs));
         }
     }
 

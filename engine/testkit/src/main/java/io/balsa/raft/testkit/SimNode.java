@@ -3,6 +3,7 @@ package io.balsa.raft.testkit;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.StorageException;
@@ -21,6 +22,8 @@ final class SimNode<R> {
     private int lives;
     private long aheadNs;
     private long wrongByMs;
+    private long mostAheadMs;
+    private RaftConfig config;
 
     SimNode(SimWorld<R> world, int id, SimDisk disk, RandomGenerator random) {
         this.world = world;
@@ -59,6 +62,20 @@ final class SimNode<R> {
     void turnClock(long ms) {
         world.note(id, "its clock is wrong by ms ", ms);
         wrongByMs = ms;
+        mostAheadMs = Math.max(mostAheadMs, ms);
+    }
+
+    /** The most that its clock has ever been turned ahead. */
+    long mostAheadMs() {
+        return mostAheadMs;
+    }
+
+    /** What its processes are started with. */
+    RaftConfig config() {
+        if (config == null) {
+            config = world.setup().configOf().apply(id);
+        }
+        return config;
     }
 
     boolean isUp() {

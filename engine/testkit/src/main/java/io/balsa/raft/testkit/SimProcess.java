@@ -53,9 +53,8 @@ final class SimProcess<R> implements StateMachine<R> {
         final Storage storage = node.disk().open(killSwitch, this::wake, this::hold);
         this.log = node.disk().openLog();
         this.endpoint = world.network().connect(node.id(), killSwitch, this::wake);
-        this.agent = new RaftAgent<>(world.setup().configOf().apply(node.id())
-            .withUnsafeRecovery(node.disk().recoversUnsafely()), storage, endpoint,
-            machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this,
+        this.agent = new RaftAgent<>(node.config().withUnsafeRecovery(node.disk().recoversUnsafely()), storage,
+            endpoint, machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this,
             this::runOffLoop, random, node.clock());
         this.status = agent.status();
     }

@@ -217,13 +217,26 @@ final class SimWorld<R> {
 
     /** As the two above, of an entry that tells the time. */
     void onTime(SimNode<R> node, long index, long millis, long stateHash) {
-        final long latestMs = wallClock() + SimNode.MOST_APART_MS
-            + 3 * setup.configOf().apply(node.id()).heartbeatInterval().toMillis();
         guarded(() -> {
             final LogEntry entry = log(node).get(index);
+            final long latestMs = wallClock() + SimNode.MOST_APART_MS + mostAheadMs(entry.configuration())
+                + 3 * node.config().heartbeatInterval().toMillis();
             stateMachineSafety.afterApply(node.id(), index, entry.term(), entry.content(), stateHash, null);
             timeSafety.onTime(node.id(), index, millis, latestMs);
         });
+    }
+
+    /** By how much the clocks of a majority of these voters have ever been ahead. */
+    private long mostAheadMs(LogEntry configuration) {
+        long mostMs = 0;
+        for (final SimNode<R> node : nodes) {
+            final long aheadMs = node.mostAheadMs();
+            if (aheadMs > mostMs
+                && committed.deciders().decide(configuration, id -> nodes.get(id).mostAheadMs() >= aheadMs)) {
+                mostMs = aheadMs;
+            }
+        }
+        return mostMs;
     }
 
     /** What clocks that are right show, in milliseconds since 1970. */

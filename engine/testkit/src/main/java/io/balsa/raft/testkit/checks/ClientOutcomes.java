@@ -1,12 +1,11 @@
 package io.balsa.raft.testkit.checks;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 import io.balsa.raft.testkit.LogEntry;
 import io.balsa.raft.testkit.LogImage;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * What clients were told, against what happened: a command is applied at most as often as it was offered and not
@@ -21,7 +20,7 @@ public final class ClientOutcomes {
     }
 
     private final CommittedLog committed;
-    private final Map<Long, Tally> tallies = new HashMap<>();
+    private final Long2ObjectHashMap<Tally> tallies = new Long2ObjectHashMap<>();
     private final List<LogEntry> acknowledged = new ArrayList<>();
 
     public ClientOutcomes(CommittedLog committed) {

@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.checks;
 
-import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;

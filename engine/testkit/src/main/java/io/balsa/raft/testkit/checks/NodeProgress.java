@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.checks;
 
-import java.util.function.Supplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.testkit.FrameView;

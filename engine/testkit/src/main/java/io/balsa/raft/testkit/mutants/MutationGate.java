@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DynamicTest;
  * it. A mutant is killed when those tests report it: not when it does not compile or load, and not when it hangs. The
  * same tests must pass, loaded the same way, on the product as it is.
  *
- * <p>Runs where Maven runs a module's tests, in the module's folder.
+ * <p>Runs where Maven runs a module's tests, in the module's folder. {@code -Dmutants=REGEX} chooses them by id.
  */
 public final class MutationGate {
     private static final Path SOURCES = Path.of("src", "main", "java");
@@ -68,7 +68,8 @@ public final class MutationGate {
     }
 
     private Stream<DynamicTest> tests(Predicate<Mutant> chosen) {
-        return mutants.stream().filter(Mutant::isPlanted).filter(chosen)
+        final String wanted = System.getProperty("mutants", ".*");
+        return mutants.stream().filter(Mutant::isPlanted).filter(chosen).filter(mutant -> mutant.id().matches(wanted))
             .map(mutant -> dynamicTest(mutant.id() + ": " + mutant.title(), () -> mustBeKilled(mutant)));
     }
 

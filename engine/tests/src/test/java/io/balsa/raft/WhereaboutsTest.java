@@ -1,0 +1,40 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+/** Checks that members find each other when they look for each other at former addresses. */
+class WhereaboutsTest {
+    /** Node 1 leads, and all know where the others are. */
+    private static AgentGroup group(int nodes) {
+        final AgentGroup group = new AgentGroup(nodes, 64, 256, 64 << 10, id -> new Ledger(0));
+        for (int id = 1; id <= nodes; id++) {
+            group.network.port(id).at = "host" + id;
+            for (int peer = 1; peer <= nodes; peer++) {
+                group.network.port(id).locate(peer, "host" + peer);
+            }
+            group.restarts(id, new Ledger(0));
+        }
+        group.elect(1);
+        group.runsFor(1_000);
+        return group;
+    }
+
+    @Test
+    void aMemberAsksAPeerThatAnswersWhereTheLeaderIs() {
+        final AgentGroup group = group(3);
+        group.network.port(1).locate(3, "former");
+        group.network.port(3).locate(1, "former");
+        group.runsFor(3_000);
+        assertEquals(1, group.agent(3).status().leaderId());
+    }
+
+    @Test
+    void aGreetingToAFormerRunStillTellsWhereItsSenderIs() {
+        final AgentGroup group = group(2);
+        group.network.port(2).locate(1, "former");
+        group.restarts(2, new Ledger(0));
+        group.runsUntil(() -> group.agent(2).status().leaderId() > 0, "node 2 knows a leader");
+    }
+}
