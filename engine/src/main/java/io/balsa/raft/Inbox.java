@@ -198,8 +198,10 @@ final class Inbox implements Transport.FrameHandler {
                 if (vote.preVote() == BooleanType.NO) {
                     links.promises(row, vote.term(), 0);
                 }
-                core.onVote(envelope.from(), vote.term(), vote.granted() == BooleanType.YES && credentials.count(row),
-                    vote.preVote() == BooleanType.YES, nowNs);
+                final boolean granted = vote.granted() == BooleanType.YES;
+                if (!granted || credentials.count(row)) { // as a refusal, a pre-vote would raise our term
+                    core.onVote(envelope.from(), vote.term(), granted, vote.preVote() == BooleanType.YES, nowNs);
+                }
             }
             case TimeoutNowDecoder.TEMPLATE_ID -> {
                 timeoutNow.wrapAndApplyHeader(buffer, offset, header);

@@ -122,6 +122,9 @@ final class Franchise {
         if (joining) {
             joinIfNamed();
         }
+        if (asksToBeNamed && state.voter && group.isOwnStore(storeId)) {
+            asksToBeNamed = false;
+        }
         recoverUnsafely();
     }
 
@@ -144,7 +147,21 @@ final class Franchise {
             if (!asksToBeNamed) {
                 complete();
             }
+        } else if (state.voter && !group.isOwnStore(storeId) && readmission.isDueToReplace(confirmedIndex, heldIndex)) {
+            askToBeNamed();
         }
+    }
+
+    /**
+     * Asks that this directory count in place of the one that the group knows. The entry that named it was truncated,
+     * or it was wiped and founded again; the other one may have voted in this term.
+     */
+    private void askToBeNamed() {
+        if (state.votedFor == RaftState.NOBODY) {
+            state.voteFor(state.selfId);
+            effects.persistVote(state.currentTerm, state.votedFor);
+        }
+        asksToBeNamed = true;
     }
 
     private void complete() {

@@ -9,17 +9,19 @@ final class LeaderReplication {
     private final LogTerms log;
     private final Peers peers;
     private final Electorate electorate;
+    private final Group group;
     private final Effects effects;
     private final long heartbeatNs;
     private final long resendNs;
     private final long silenceNs;
 
-    LeaderReplication(RaftState state, LogTerms log, Peers peers, Electorate electorate, Effects effects,
+    LeaderReplication(RaftState state, LogTerms log, Peers peers, Electorate electorate, Group group, Effects effects,
                       Settings settings) {
         this.state = state;
         this.log = log;
         this.peers = peers;
         this.electorate = electorate;
+        this.group = group;
         this.effects = effects;
         this.heartbeatNs = settings.heartbeatNs();
         this.resendNs = settings.resendNs();
@@ -143,7 +145,9 @@ final class LeaderReplication {
         peers.heartbeatNs[row] = nowNs;
         if (!peers.counts[row]
             && electorate.reached(peers.matchIndex, peers.counts, log.persistedIndex()) >= peers.lossIndex[row]) {
-            effects.sendReadmission(peers.id(row), state.currentTerm, peers.lossIndex[row]);
+            // The newest configuration tells it whether its directory has to be named.
+            effects.sendReadmission(peers.id(row), state.currentTerm,
+                Math.max(peers.lossIndex[row], group.newestIndex()));
         }
     }
 

@@ -28,7 +28,7 @@ final class Leadership {
         this.commitment = commitment;
         this.ownDisk = ownDisk;
         this.settings = settings;
-        replication = new LeaderReplication(state, log, peers, electorate, effects, settings);
+        replication = new LeaderReplication(state, log, peers, electorate, group, effects, settings);
         rounds = new Rounds(rows, peers, electorate, settings.electionTimeoutNs());
         catchUp = new CatchUp(log, rows, peers, settings.electionTimeoutNs());
         reconfiguration = new Reconfiguration(state, log, rows, peers, electorate, group, rounds, catchUp, effects,

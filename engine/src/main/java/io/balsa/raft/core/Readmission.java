@@ -64,6 +64,12 @@ final class Readmission implements Rows.Table {
             && (!forgotVotes || (unheardRows() == 0 && state.currentTerm >= highestTerm(electorate.others())));
     }
 
+    /** As {@link #isDue}, for a directory that takes itself for a voter's while the group knows another one. */
+    boolean isDueToReplace(long confirmedIndex, long heldIndex) {
+        return heldIndex >= confirmedIndex && unheardRows() == 0
+            && state.currentTerm >= highestTerm(electorate.others());
+    }
+
     /** Only voters are waited for: the term of a removed server deposes no leader, so none may ever reach it. */
     private long highestTerm(long rows) {
         long highest = 0;

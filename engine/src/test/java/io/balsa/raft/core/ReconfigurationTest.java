@@ -194,6 +194,14 @@ class ReconfigurationTest {
     }
 
     @Test
+    @DisplayName("a rebuilt server is readmitted with the newest configuration, which says whose directory counts")
+    void aRebuiltServerMustHoldTheNewestConfiguration() {
+        final Server leader = leader().hears(ack(3, 0).ofNonVoter());
+        leader.changesTo(Seats.of(1, 2, 3).with(4)).persists().hears(ack(2, 2)).forgets();
+        leader.waits(HEARTBEAT_MS).saysAmongOthers("to 3: " + new Message.Readmission(1, 2, 2));
+    }
+
+    @Test
     @DisplayName("a removed server that is silent is given up")
     void aRemovedServerThatIsSilentIsGivenUp() {
         final Server leader = leader().changesTo(1, 2).persists().hears(ack(2, 2), ack(3, 2)).persists();

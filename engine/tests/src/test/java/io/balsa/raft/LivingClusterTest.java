@@ -67,6 +67,12 @@ class LivingClusterTest {
     }
 
     @Test
+    @DisplayName("a server that loses its directory twice under one leader has the last one named")
+    void aServerThatIsRebuiltTwiceCountsAgain() {
+        assertTrue(simulation.run(3_007_516).committed() > 0);
+    }
+
+    @Test
     void membersChangeAndLeadersHandOver() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertTrue(totals.changes() > 20 && totals.successions() > 1, totals.toString());

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.spi.Storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -126,6 +127,35 @@ class MembersTest {
         group.runsFor(5_000);
         assertFalse(group.agent(3).status().voter());
         assertTrue(group.agents.stream().noneMatch(agent -> agent.status().role() == Role.LEADER));
+    }
+
+    @Test
+    @DisplayName("a voter that was wiped and founded again counts once it has heard all voters and holds their log")
+    void aVoterThatWasFoundedAgainIsNamedAnew() {
+        final AgentGroup group = named(5);
+        final Membership.Entry before = members(group, 1);
+        group.network.cut(3, 5);
+        group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTER));
+        group.runsFor(1_000);
+        assertEquals(before, members(group, 3), "it may have voted for node 5, in any term");
+        group.network.heal();
+        group.runsUntil(() -> members(group, 3).index() > before.index(), "its directory is named");
+        group.runsFor(100);
+        group.network.cut(1, 4);
+        group.network.cut(1, 5);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, LONGEST_COMMAND);
+        group.runsUntil(() -> answers.committed == 1, "1, 2 and 3 are a majority");
+    }
+
+    @Test
+    @DisplayName("what a directory grants that is not named elects no leader and raises no term")
+    void aDirectoryThatIsNotNamedRaisesNoTerm() {
+        final AgentGroup group = named(3);
+        final long term = group.agent(2).status().term();
+        isolate(group, 1);
+        group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTER));
+        group.runsFor(3_000);
+        assertEquals(term, group.agent(2).status().term());
     }
 
     @Test

@@ -60,8 +60,11 @@ final class MemoryStorage implements Storage {
 
     /** An empty directory in its place, that of a server which asks to join. */
     MemoryStorage wiped() {
-        final Identity newcomer =
-            new Identity(CLUSTER, identity.nodeId(), identity.storeId() + 1_000, Standing.JOINING);
+        return wipedAs(Standing.JOINING);
+    }
+
+    MemoryStorage wipedAs(Standing standing) {
+        final Identity newcomer = new Identity(CLUSTER, identity.nodeId(), identity.storeId() + 1_000, standing);
         return new MemoryStorage(newcomer, new RingLog(log), new Votes(), new SimSnapshots(), 1, new TreeSet<>(),
             newestLevel);
     }
