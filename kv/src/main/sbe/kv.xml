@@ -48,4 +48,14 @@
       <data name="bytes" id="7" type="varDataEncoding"/>
     </group>
   </sbe:message>
+
+  <sbe:message name="AsUser" id="4"
+               description="From level 2 on. Precedes a command in its entry; without it the caller is anonymous">
+    <field name="user" id="1" type="int64"/>
+    <field name="password" id="2" type="int64" description="names one of the user's password hashes; 0: none"/>
+  </sbe:message>
+
+  <sbe:message name="ChangeUsers" id="5" description="From level 2 on">
+    <data name="change" id="1" type="varDataEncoding" description="see UsersFormat"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -18,6 +18,7 @@ import io.balsa.kv.client.CallException;
 import io.balsa.kv.client.ClientCalls;
 import io.balsa.kv.client.SnapshotFetch;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.SnapshotReply;
 import io.balsa.kv.server.StatusText;
@@ -79,13 +80,20 @@ public final class Backup {
      * @throws RaftException           when the node or this machine cannot do it, or the node is of another cluster
      */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout) {
+        return save(file, cluster, node, timeout, Credentials.NONE);
+    }
+
+    /** As {@link #save(Path, List, String, Duration)}, with TLS or authentication. */
+    public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
+                                Credentials credentials) {
         requireAbsent(file);
         final List<HostPort> nodes = cluster.stream().map(HostPort::parse).toList();
+        final Connector connector = credentials.connector();
         final Path unfinished = begin(file);
-        try (ClientCalls calls = new ClientCalls(nodes, shorter(QUESTION, timeout));
-             SnapshotFetch fetch = SnapshotFetch.open(HostPort.parse(node), timeout)) {
-            final OptionalLong asked = clusterId(nodes, shorter(LOOK, timeout));
-            requireSame(asked, node, clusterId(HostPort.parse(node), shorter(LOOK, timeout)));
+        try (ClientCalls calls = new ClientCalls(nodes, shorter(QUESTION, timeout), connector);
+             SnapshotFetch fetch = SnapshotFetch.open(HostPort.parse(node), timeout, connector)) {
+            final OptionalLong asked = clusterId(nodes, shorter(LOOK, timeout), connector);
+            requireSame(asked, node, clusterId(HostPort.parse(node), shorter(LOOK, timeout), connector));
             final SnapshotReply announced = fetch.take(readIndex(calls));
             requireSame(asked, node, OptionalLong.of(announced.clusterId()));
             final StateMachine.View state = out -> fetch.writeTo(out, announced.snapshot().index());
@@ -139,9 +147,9 @@ public final class Backup {
     }
 
     /** The cluster of the first that answers. */
-    private static OptionalLong clusterId(List<HostPort> nodes, Duration patience) {
-        return nodes.stream().map(node -> clusterId(node, patience)).filter(OptionalLong::isPresent).findFirst()
-            .orElse(OptionalLong.empty());
+    private static OptionalLong clusterId(List<HostPort> nodes, Duration patience, Connector connector) {
+        return nodes.stream().map(node -> clusterId(node, patience, connector)).filter(OptionalLong::isPresent)
+            .findFirst().orElse(OptionalLong.empty());
     }
 
     /** What one cluster's leader has acknowledged says nothing of another's state. Who is silent is passed over. */
@@ -152,9 +160,9 @@ public final class Backup {
         }
     }
 
-    private static OptionalLong clusterId(HostPort node, Duration patience) {
+    private static OptionalLong clusterId(HostPort node, Duration patience, Connector connector) {
         try {
-            return ClientCalls.askOne(node, patience, "INFO") instanceof KvReply.Bulk info
+            return ClientCalls.askOne(node, patience, connector, "INFO") instanceof KvReply.Bulk info
                 ? StatusText.clusterIdIn(new String(info.value(), StandardCharsets.UTF_8)) : OptionalLong.empty();
         } catch (CallException silent) {
             return OptionalLong.empty();

@@ -28,7 +28,7 @@ final class ClientReach {
                 + "that all nodes reach");
     }
 
-    private static boolean isOnLoopback(HostPort place) {
+    static boolean isOnLoopback(HostPort place) {
         final InetAddress address = place.resolved().getAddress();
         return address != null && address.isLoopbackAddress();
     }

@@ -61,7 +61,13 @@ public final class KvClient implements AutoCloseable {
      * @throws IllegalArgumentException when there is no address or one cannot be understood, or for such a timeout
      */
     public static KvClient connect(List<String> hostPorts, Duration timeout) {
-        return new KvClient(new ClientCalls(hostPorts.stream().map(HostPort::parse).toList(), timeout));
+        return connect(hostPorts, timeout, Credentials.NONE);
+    }
+
+    /** As {@link #connect(List, Duration)}, with TLS or authentication. */
+    public static KvClient connect(List<String> hostPorts, Duration timeout, Credentials credentials) {
+        return new KvClient(
+            new ClientCalls(hostPorts.stream().map(HostPort::parse).toList(), timeout, credentials.connector()));
     }
 
     /**
@@ -70,8 +76,13 @@ public final class KvClient implements AutoCloseable {
      * @throws KvException.Unavailable when it does not answer
      */
     public static String status(String hostPort, Duration timeout) {
+        return status(hostPort, timeout, Credentials.NONE);
+    }
+
+    /** As {@link #status(String, Duration)}, with TLS or authentication. */
+    public static String status(String hostPort, Duration timeout, Credentials credentials) {
         try {
-            return text(ClientCalls.askOne(HostPort.parse(hostPort), timeout, "BALSA.STATUS"));
+            return text(ClientCalls.askOne(HostPort.parse(hostPort), timeout, credentials.connector(), "BALSA.STATUS"));
         } catch (CallException e) {
             throw KvException.of(e);
         }
@@ -86,7 +97,12 @@ public final class KvClient implements AutoCloseable {
      * @throws RaftException           when it could not
      */
     public static long takeSnapshot(String hostPort, Duration timeout) {
-        try (SnapshotFetch node = SnapshotFetch.open(HostPort.parse(hostPort), timeout)) {
+        return takeSnapshot(hostPort, timeout, Credentials.NONE);
+    }
+
+    /** As {@link #takeSnapshot(String, Duration)}, with TLS or authentication. */
+    public static long takeSnapshot(String hostPort, Duration timeout, Credentials credentials) {
+        try (SnapshotFetch node = SnapshotFetch.open(HostPort.parse(hostPort), timeout, credentials.connector())) {
             return node.take(0).snapshot().index();
         } catch (CallException e) {
             throw KvException.of(e);

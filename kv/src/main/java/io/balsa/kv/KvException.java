@@ -37,7 +37,7 @@ public abstract sealed class KvException extends RuntimeException {
         }
     }
 
-    /** Certainly without effect, and it would be so again: too large, or wrong for the value that is there. */
+    /** Certainly without effect, and it would be so again: too large, wrong for the value, or forbidden. */
     public static final class Refused extends KvException {
         private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,7 @@
 package io.balsa.kv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +18,7 @@ import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.client.GroupCalls;
 import io.balsa.kv.resp.GroupWords;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Change;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
@@ -31,9 +34,9 @@ public final class KvGroup {
     private final List<HostPort> nodes;
     private final GroupCalls calls;
 
-    private KvGroup(List<HostPort> nodes, Duration timeout) {
+    private KvGroup(List<HostPort> nodes, Duration timeout, Credentials credentials) {
         this.nodes = nodes;
-        this.calls = new GroupCalls(nodes, timeout);
+        this.calls = new GroupCalls(nodes, timeout, credentials.connector());
     }
 
     /**
@@ -44,15 +47,25 @@ public final class KvGroup {
      * @throws IllegalArgumentException when there is no address or one cannot be understood
      */
     public static KvGroup of(List<String> hostPorts, Duration timeout) {
+        return of(hostPorts, timeout, Credentials.NONE);
+    }
+
+    /** As {@link #of(List, Duration)}, with TLS or authentication. */
+    public static KvGroup of(List<String> hostPorts, Duration timeout, Credentials credentials) {
         if (hostPorts.isEmpty()) {
             throw new IllegalArgumentException("no address of a node");
         }
-        return new KvGroup(hostPorts.stream().map(HostPort::parse).toList(), timeout);
+        return new KvGroup(hostPorts.stream().map(HostPort::parse).toList(), timeout, credentials);
     }
 
     /** Who belongs to the cluster, as its leader knows. */
     public String members() {
         return ask(GroupWords.list(), false);
+    }
+
+    /** Returns the users of this cluster, for an admin. */
+    public KvUsers users() {
+        return new KvUsers(calls);
     }
 
     /** Changes the members, and waits until that is complete. */
@@ -71,7 +84,7 @@ public final class KvGroup {
 
     private String ask(List<byte[]> words, boolean changes) {
         try {
-            return calls.ask(words, changes);
+            return new String(calls.ask(words, changes, KvReply.Bulk.class).value(), UTF_8);
         } catch (CallException e) {
             throw KvException.of(e);
         }

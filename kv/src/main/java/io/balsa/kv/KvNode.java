@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.RespServer;
 import io.balsa.kv.store.HeapShare;
@@ -76,6 +77,7 @@ public final class KvNode implements AutoCloseable {
      *                          {@link KvGroup#joining}
      * @param clusterKey        seals the messages between the nodes; if absent, every host that reaches the peers' port
      *                          is trusted
+     * @param tls               with which clients are served; if absent, they speak plain TCP
      */
     public record Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
                           int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap,
@@ -83,7 +85,7 @@ public final class KvNode implements AutoCloseable {
                           Duration requestDeadline, int maxConnections, Optional<Path> aeronDirectory,
                           DiskUse disk, boolean rebuild, OptionalLong clusterId,
                           Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
-                          Optional<ClusterKey> clusterKey) {
+                          Optional<ClusterKey> clusterKey, Optional<NodeTls> tls) {
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
             require(respPort >= 0 && respPort <= 0xFFFF, "respPort: 0 to 65535, not " + respPort);
@@ -107,7 +109,7 @@ public final class KvNode implements AutoCloseable {
                        OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery) {
             this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
                 electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
-                clusterId, durability, unsafeRecovery, false, Optional.empty());
+                clusterId, durability, unsafeRecovery, false, Optional.empty(), Optional.empty());
         }
 
         /**
@@ -237,6 +239,7 @@ public final class KvNode implements AutoCloseable {
      * @throws RaftException            when it cannot start: one line that says what to do
      */
     public static KvNode start(Options options) {
+        final Protection protection = NodeParts.protection(options);
         final ServerSocket clients = RespServer.bind(new HostPort(options.respHost(), options.respPort()));
         try {
             final KvStateMachine machine = new KvStateMachine(Sessions.Bounds.DEFAULT,
@@ -250,7 +253,8 @@ public final class KvNode implements AutoCloseable {
                 try {
                     final Replica replica = Replica.of(raft, node.storage(), node.transport()::sealStatus);
                     final RespServer server = RespServer.start(clients, replica, machine,
-                        NodeParts.settings(options));
+                        NodeParts.settings(options), protection);
+                    ExposedPort.warnWhenKnown(options, server.confirmedUsers());
                     return new KvNode(raft, server, advertised, raftAddress, notices,
                         options.electionTimeout().multipliedBy(HAND_OVER_TIMEOUTS));
                 } catch (RuntimeException | Error e) {

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.RespServer;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
@@ -82,6 +83,13 @@ final class NodeParts {
             throw new RaftException("directory " + options.dir() + " is of durability " + chosen + ", which needs no "
                 + "unsafe recovery: start it without, and with --rebuild where it is damaged");
         }
+    }
+
+    /** Reads the TLS files, and throws {@link IllegalArgumentException} when they cannot be used. */
+    static Protection protection(KvNode.Options options) {
+        return new Protection(options.tls().map(NodeTls::load),
+            options.tls().filter(NodeTls::requiresClientCertificates).isPresent(), options.clusterKey(), true,
+            Protection.Costs.DEFAULT);
     }
 
     /** Large commands under way get an eighth of the heap at most, beside the state. */

@@ -37,6 +37,7 @@ public final class OptionsBuilder {
     private boolean unsafeRecovery;
     private boolean joining;
     private Optional<ClusterKey> clusterKey = Optional.empty();
+    private Optional<NodeTls> tls = Optional.empty();
 
     /** Begins with the defaults. */
     OptionsBuilder(int id, Map<Integer, String> members, int respPort, Path dir) {
@@ -73,6 +74,7 @@ public final class OptionsBuilder {
         unsafeRecovery = options.unsafeRecovery();
         joining = options.joining();
         clusterKey = options.clusterKey();
+        tls = options.tls();
     }
 
     /**
@@ -83,7 +85,7 @@ public final class OptionsBuilder {
     public KvNode.Options build() {
         return new KvNode.Options(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap,
             clusterName, electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk,
-            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey);
+            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls);
     }
 
     public OptionsBuilder id(int id) {
@@ -196,6 +198,11 @@ public final class OptionsBuilder {
 
     public OptionsBuilder clusterKey(ClusterKey clusterKey) {
         this.clusterKey = Optional.of(clusterKey);
+        return this;
+    }
+
+    public OptionsBuilder tls(NodeTls tls) {
+        this.tls = Optional.of(tls);
         return this;
     }
 }

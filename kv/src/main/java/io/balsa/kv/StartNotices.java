@@ -33,6 +33,7 @@ final class StartNotices {
             ClientReach.warning(new HostPort(options.respHost(), options.respPort()),
                 node.members().values().stream().map(HostPort::parse).toList()).ifPresent(notices.lines::add);
         }
+        ExposedPort.atStart(options).ifPresent(notices.lines::add);
         notices.lines.add(node.transport().description());
         options.clusterKey().ifPresent(key -> notices.lines.add("cluster key " + key.fingerprints()));
         return notices.lines;

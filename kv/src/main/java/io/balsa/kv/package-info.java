@@ -59,6 +59,16 @@
  * A session keeps the replies above {@code ack}: at most 1,024 of them, about 1 MiB, 64 MiB for all sessions. The group
  * knows 16,384 sessions; one more lets the one expire that was used least recently.
  *
+ * <h2>Access</h2>
+ * A node speaks TLS when it has {@link io.balsa.kv.NodeTls}, and clients bring {@link io.balsa.kv.Credentials}. Users
+ * need level 2 and a cluster key; docs/ACCESS.md has their rules and rights.
+ * <pre>
+ * AUTH [user] password          OK. Also HELLO 2 [AUTH user password] [SETNAME name]; RESET logs out
+ * ACL SETUSER name rule... | DELUSER name... | GETUSER name | LIST | USERS      for admins
+ * ACL WHOAMI | CAT | GENPASS [bits]
+ * </pre>
+ * A session belongs to the user that opened it, and is unknown to the others.
+ *
  * <h2>Errors</h2>
  * The first word says what is certain.
  * <pre>
@@ -72,6 +82,9 @@
  * -STALE           BALSA.DO: executed before, its reply is no longer kept
  * -SEQUENCE        BALSA.DO: not the number that follows; not executed
  * -SESSIONEXPIRED  BALSA.DO: the session is not known; this attempt was not executed, an earlier one may have been
+ * -NOAUTH          the client has not authenticated, or its user or password is gone; not executed
+ * -NOPERM          the user lacks the right; not executed
+ * -WRONGPASS       the login failed; the connection stays as it was
  * -NOTLEADER       host:port, or ? if nobody leads now; only after BALSA.DIRECT; not executed
  * </pre>
  * What is not RESP is answered {@code -ERR Protocol error ...} and the connection closed; HTTP is closed unanswered.
@@ -80,6 +93,9 @@
  * <pre>
  * BALSA.DIRECT                  OK; from now on requests on this connection are not passed on
  * BALSA.NODES                   host:port at which clients reach the other members; none at level 1
+ * BALSA.KEY [proof]             a challenge; with the proof that the client holds the cluster key, OK and all rights
+ * BALSA.AS user password        after BALSA.KEY: the next requests are passed on for the client with these two numbers
+ * BALSA.USERS [change]          how often the users were changed; after BALSA.KEY, with a change: 1, or 0 if outdated
  * BALSA.RANGE prefix limit [after]
  *                               1 if keys were left out, else 0; then the keys of the prefix, after the key given
  * BALSA.READINDEX               an index; a state that shows the entries up to it shows all acknowledged before

@@ -32,7 +32,8 @@ class OptionsBuilderTest {
         Optional.of("0.0.0.0:9000"), "0.0.0.0", 0, Optional.of("kv:7400"), Path.of("other"), false, "orders",
         Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(1), 8, Optional.of(Path.of("buffers")),
         new DiskUse(1 << 20, 0, 16 << 20, Duration.ofSeconds(1)), true, OptionalLong.of(42),
-        Optional.of(Durability.MEMORY_QUORUM), true).toBuilder().clusterKey(ClusterKey.generate()).build();
+        Optional.of(Durability.MEMORY_QUORUM), true).toBuilder().clusterKey(ClusterKey.generate())
+        .tls(new NodeTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem"), true)).build();
     /** Options that do not fit the others that differ. */
     private static final Set<String> ALONE = Set.of("bootstrap", "joining");
 

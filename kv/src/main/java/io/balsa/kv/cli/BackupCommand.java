@@ -55,13 +55,14 @@ final class BackupCommand implements Runnable {
         public Integer call() throws InterruptedException {
             final List<String> cluster = options.cluster();
             final String node = at == null ? sparing(cluster) : options.checked("--at", List.of(at)).getFirst();
-            Results.line("saved " + Backup.save(file.toAbsolutePath(), cluster, node, options.timeout()));
+            Results.line("saved "
+                + Backup.save(file.toAbsolutePath(), cluster, node, options.timeout(), options.credentials()));
             return ExitStatus.OK;
         }
 
         /** A node that serves and has the least else to do. */
-        private static String sparing(List<String> cluster) throws InterruptedException {
-            final List<NodeStatus> nodes = NodeStatus.ask(cluster, STATUS_TIMEOUT);
+        private String sparing(List<String> cluster) throws InterruptedException {
+            final List<NodeStatus> nodes = NodeStatus.ask(cluster, STATUS_TIMEOUT, options.credentials());
             return Stream.of("follower", "leader")
                 .flatMap(role -> cluster.stream().filter(node -> serves(nodes.get(cluster.indexOf(node)), role)))
                 .findFirst().orElse(cluster.getFirst());

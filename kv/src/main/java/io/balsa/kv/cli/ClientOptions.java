@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvGroup;
 import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -28,6 +30,12 @@ final class ClientOptions {
     @Option(names = TIMEOUT, defaultValue = "5s", paramLabel = "TIME",
         description = "how long to try, such as 500ms or 5s (default: ${DEFAULT-VALUE})")
     private Duration timeout;
+
+    @Mixin
+    private final CredentialOptions access = new CredentialOptions();
+
+    /** Loaded once: a password may come from a pipe. */
+    private Credentials credentials;
 
     /** Gives a command that waits for a snapshot more time, and says so in its help. */
     static final class ForSnapshots implements IModelTransformer {
@@ -77,9 +85,16 @@ final class ClientOptions {
         return timeout;
     }
 
+    Credentials credentials() {
+        if (credentials == null) {
+            credentials = access.load(System.getenv());
+        }
+        return credentials;
+    }
+
     /** The cluster, to ask or change who belongs to it. */
     KvGroup group() {
-        return KvGroup.of(cluster(), timeout());
+        return KvGroup.of(cluster(), timeout(), credentials());
     }
 
     KvClient connect() {
@@ -94,7 +109,7 @@ final class ClientOptions {
 
     private KvClient connect(String option, List<String> addresses) {
         try {
-            return KvClient.connect(addresses, timeout());
+            return KvClient.connect(addresses, timeout(), credentials());
         } catch (final IllegalArgumentException e) {
             throw new UsageException(option + ": " + e.getMessage());
         }

@@ -56,6 +56,9 @@ final class ClusterCommand implements Callable<Integer> {
     @Mixin
     private ClusterKeyOptions clusterKey;
 
+    @Mixin
+    private NodeTlsOptions tls;
+
     private final CountDownLatch stopping = new CountDownLatch(1);
 
     @Override
@@ -65,14 +68,15 @@ final class ClusterCommand implements Callable<Integer> {
         final ClusterLayout layout = new ClusterLayout(folder,
             nodes != null ? nodes : made > 0 ? made : DEFAULT_NODES, port,
             raftPort == null ? ClusterLayout.defaultRaftPort(port) : raftPort);
-        clusterKey.load(); // a bad key is refused once, before any folder is made
+        // A bad key or certificate is refused once, before any folder is made.
+        final ClusterProbe probe = new ClusterProbe(layout, PROBE_TIMEOUT, tls.credentials(clusterKey.load()));
         layout.requireSameSize();
         layout.requireMajorityWithData();
         layout.requireFreePorts();
         layout.createDirectories();
 
         final List<NodeProcess> processes = start(layout);
-        if (!awaitReady(layout, processes)) {
+        if (!awaitReady(probe, processes)) {
             Messages.error("the cluster cannot serve: too few of its nodes run; see their messages above");
             stop(processes);
             return ExitStatus.FAILED;
@@ -117,6 +121,7 @@ final class ClusterCommand implements Callable<Integer> {
         arguments.addAll(disk.asArguments());
         arguments.addAll(durability.asArguments());
         arguments.addAll(clusterKey.asArguments());
+        arguments.addAll(tls.asArguments());
         return arguments;
     }
 
@@ -127,8 +132,7 @@ final class ClusterCommand implements Callable<Integer> {
     }
 
     /** Waits until a linearizable read is answered. False when too few nodes are left to ever answer one. */
-    private boolean awaitReady(ClusterLayout layout, List<NodeProcess> processes) throws InterruptedException {
-        final ClusterProbe probe = new ClusterProbe(layout, PROBE_TIMEOUT);
+    private boolean awaitReady(ClusterProbe probe, List<NodeProcess> processes) throws InterruptedException {
         while (processes.stream().filter(NodeProcess::isAlive).count() > processes.size() / 2) {
             final Optional<ClusterProbe.Leader> leader = probe.askForLeader();
             if (leader.isPresent()) {

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.gson.JsonObject;
+import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 
@@ -21,20 +22,25 @@ final class ClusterProbe {
 
     private final List<String> addresses;
     private final Duration timeout;
+    private final Credentials credentials;
 
-    ClusterProbe(ClusterLayout layout, Duration timeout) {
+    ClusterProbe(ClusterLayout layout, Duration timeout, Credentials credentials) {
         this.addresses = IntStream.range(0, layout.nodes()).mapToObj(layout::respAddress).toList();
         this.timeout = timeout;
+        this.credentials = credentials;
     }
 
     /** Reads through the cluster, then asks who answered: a leader that cannot serve reads is none yet. */
     Optional<Leader> askForLeader() throws InterruptedException {
-        try (KvClient client = KvClient.connect(addresses, timeout)) {
+        try (KvClient client = KvClient.connect(addresses, timeout, credentials)) {
             client.exists(ANY_KEY);
+        } catch (final KvException.Refused e) {
+            throw new UsageException("the nodes cannot let each other in; a store with users needs "
+                + "--cluster-key-file, and a certificate must name 127.0.0.1: " + e.getMessage());
         } catch (final KvException e) {
             return Optional.empty();
         }
-        return NodeStatus.ask(addresses, timeout).stream()
+        return NodeStatus.ask(addresses, timeout, credentials).stream()
             .flatMap(ClusterProbe::leaderIn)
             .max(Comparator.comparingLong(Leader::term));
     }

@@ -28,7 +28,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "Exit status:%n",
     exitCodeList = {"0:done",
         "1:the answer is no: the key is absent, the value is another one, the cluster is not well, data is damaged",
-        "2:the command line or an argument is wrong; nothing was changed",
+        "2:the command line or an argument is wrong, or access is denied; nothing was changed",
         "3:no answer in time, and the message says whether a write may have happened; from a node: its heap was full",
         "4:this machine cannot do it: a port is in use, a disk is full, stdout takes no answer, data is damaged that a "
             + "node needs",
@@ -48,6 +48,7 @@ public final class Main implements Runnable {
         COMMANDS.put("status", StatusCommand.class);
         COMMANDS.put("member", MemberCommand.class);
         COMMANDS.put("leader", LeaderCommand.class);
+        COMMANDS.put("user", UserCommand.class);
         COMMANDS.put("snapshot", SnapshotCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("log", LogCommand.class);

@@ -118,6 +118,9 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin
     private ClusterKeyOptions clusterKey;
 
+    @Mixin
+    private NodeTlsOptions tls;
+
     /** The cluster to be asked for admission, if this node has never been a member that votes. */
     private Optional<KvGroup> admission = Optional.empty();
 
@@ -172,7 +175,7 @@ final class NodeCommand implements Callable<Integer> {
             .filter(identity -> identity.standing() == Storage.Standing.JOINING).isEmpty()) {
             return options;
         }
-        final KvGroup group = KvGroup.of(join, ADMISSION_TIMEOUT);
+        final KvGroup group = KvGroup.of(join, ADMISSION_TIMEOUT, tls.credentials(options.clusterKey()));
         admission = Optional.of(group);
         try {
             return group.joining(options, replace == null ? OptionalInt.empty() : OptionalInt.of(replace));
@@ -196,6 +199,7 @@ final class NodeCommand implements Callable<Integer> {
         }
         final OptionsBuilder builder = Options.builder(id, places, respPort, dir.toAbsolutePath().normalize());
         clusterKey.load().ifPresent(builder::clusterKey);
+        tls.files().ifPresent(builder::tls);
         final Options defaults = builder.build();
         Options options = defaults
             .withBootstrap(bootstrap)

@@ -50,7 +50,7 @@ final class SnapshotCommand implements Runnable {
             for (final String node : at == null ? options.cluster() : options.checked("--at", at)) {
                 try {
                     final long startNs = System.nanoTime();
-                    final long index = KvClient.takeSnapshot(node, options.timeout());
+                    final long index = KvClient.takeSnapshot(node, options.timeout(), options.credentials());
                     Results.line(node + " index " + index + " in "
                         + Duration.ofNanos(System.nanoTime() - startNs).toMillis() + " ms");
                 } catch (KvException.Unavailable e) {

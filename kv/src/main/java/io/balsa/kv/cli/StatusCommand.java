@@ -36,7 +36,7 @@ final class StatusCommand implements Callable<Integer> {
         if (all && !check) {
             throw new UsageException("--all belongs to --check");
         }
-        final List<NodeStatus> nodes = NodeStatus.ask(options.cluster(), options.timeout());
+        final List<NodeStatus> nodes = NodeStatus.ask(options.cluster(), options.timeout(), options.credentials());
         final boolean answered = nodes.stream().anyMatch(NodeStatus::answered);
         if (check) {
             return answered ? printHealth(nodes) : printSilence();
@@ -67,7 +67,7 @@ final class StatusCommand implements Callable<Integer> {
             final List<String> leaders = answers.stream().flatMap(node -> node.getAsJsonArray("peers").asList().stream()
                 .map(JsonElement::getAsJsonObject).filter(peer -> peer.get("id").equals(node.get("leader")))
                 .map(peer -> peer.get("resp").getAsString())).filter(address -> !address.isEmpty()).distinct().toList();
-            answers.addAll(answers(NodeStatus.ask(leaders, options.timeout())));
+            answers.addAll(answers(NodeStatus.ask(leaders, options.timeout(), options.credentials())));
         }
         return answers;
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.Command;
@@ -43,6 +44,7 @@ public final class ClientCalls implements AutoCloseable {
 
     private final KnownNodes nodes;
     private final Exchange exchange;
+    private final Connector connector;
     private final Duration timeout;
     private HostPort next;
     /** Where to connect next; null: to {@link #next}. */
@@ -54,23 +56,24 @@ public final class ClientCalls implements AutoCloseable {
     private long lastExecuted;
     private long lastAnswerNs;
 
-    public ClientCalls(List<HostPort> nodes, Duration timeout) {
-        this(new KnownNodes(nodes), timeout, ClientCalls::ask);
+    public ClientCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
+        this(new KnownNodes(nodes), timeout, connector, ClientCalls::ask);
     }
 
-    private ClientCalls(KnownNodes nodes, Duration timeout, Exchange exchange) {
+    private ClientCalls(KnownNodes nodes, Duration timeout, Connector connector, Exchange exchange) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
         this.nodes = nodes;
         this.timeout = timeout;
         this.exchange = exchange;
+        this.connector = connector;
         this.next = nodes.first();
     }
 
     /** Returns calls to the same group that have a connection of their own. */
     ClientCalls sibling(Exchange itsExchange) {
-        return new ClientCalls(nodes, timeout, itsExchange);
+        return new ClientCalls(nodes, timeout, connector, itsExchange);
     }
 
     private static KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
@@ -80,12 +83,17 @@ public final class ClientCalls implements AutoCloseable {
     }
 
     /** One question to one node and no other. */
-    public static KvReply askOne(HostPort address, Duration timeout, String command) {
+    public static KvReply askOne(HostPort address, Duration timeout, Connector connector, String command) {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        try (RespConnection connection = RespConnection.open(address, deadlineNs)) {
-            return ask(connection, List.of(ascii(command)), deadlineNs);
+        try (RespConnection connection = connector.open(address, deadlineNs)) {
+            final KvReply reply = ask(connection, List.of(ascii(command)), deadlineNs);
+            if (reply instanceof KvReply.Failure failure) {
+                throw new CallException(failure.code() == KvReply.Code.UNAVAILABLE ? Fate.UNAVAILABLE : Fate.REFUSED,
+                    address + ": " + Denials.explained(failure));
+            }
+            return reply;
         } catch (IOException e) {
-            throw new CallException(Fate.UNAVAILABLE, address + " does not answer (" + reason(e) + ")");
+            throw Denials.ofOnly(address, e);
         }
     }
 
@@ -183,6 +191,7 @@ public final class ClientCalls implements AutoCloseable {
         private final long deadlineNs;
         /** From then on the search includes given addresses that no member has. */
         private final long widenNs;
+        private final Denials denials = new Denials();
         private long patienceNs;
         private long pauseNs = FIRST_PAUSE_NS;
         private boolean unknown;
@@ -227,14 +236,15 @@ public final class ClientCalls implements AutoCloseable {
 
         /** @return null to try again */
         private KvReply attempt() {
-            final long startNs = System.nanoTime();
             final HostPort address = hint != null ? hint : next;
             boolean sent = false;
             try {
-                final long untilNs = Math.min(deadlineNs, startNs + patienceNs);
                 if (connection == null) {
-                    connection = RespConnection.open(address, untilNs);
+                    connection =
+                        connector.open(address, Math.min(deadlineNs, System.nanoTime() + patienceNs), deadlineNs);
                 }
+                final long startNs = System.nanoTime();
+                final long untilNs = Math.min(deadlineNs, startNs + patienceNs);
                 sent = true; // a part of it may get there even if the rest fails
                 final KvReply reply = exchange.ask(connection, words, untilNs);
                 lastAnswerNs = System.nanoTime() - startNs;
@@ -248,8 +258,16 @@ public final class ClientCalls implements AutoCloseable {
                 lastTrouble = address + ": " + reason(e);
                 deadEnd = address;
                 tryAnother();
+                if (denials.isFinal(address, e, nodes.likely())) {
+                    throw denied(lastTrouble);
+                }
                 return null;
             }
+        }
+
+        private CallException denied(String why) {
+            return unknown ? new CallException(Fate.UNKNOWN, "it may have been executed: " + why)
+                : new CallException(Fate.REFUSED, why);
         }
 
         private void refreshNodes(HostPort address, boolean served) {
@@ -297,6 +315,11 @@ public final class ClientCalls implements AutoCloseable {
                     }
                     sessionIsGone = true;
                     yield reply;
+                }
+                case NOPERM -> throw denied(failure.message());
+                case NOAUTH, WRONGPASS -> {
+                    disconnect(); // the next call logs in again
+                    throw denied(Denials.explained(failure));
                 }
                 case STALE, ERR -> answer(failure);
                 case TOOLARGE, NOPROTO, EXECABORT, DISKFULL, OOM -> {

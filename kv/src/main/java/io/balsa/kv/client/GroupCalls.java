@@ -1,13 +1,13 @@
 package io.balsa.kv.client;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.KvReply;
@@ -26,10 +26,12 @@ public final class GroupCalls {
 
     private final List<HostPort> nodes;
     private final Duration timeout;
+    private final Connector connector;
 
-    public GroupCalls(List<HostPort> nodes, Duration timeout) {
+    public GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
         this.nodes = nodes;
         this.timeout = timeout;
+        this.connector = connector;
     }
 
     /**
@@ -38,8 +40,8 @@ public final class GroupCalls {
      * @param changes whether it matters that an attempt without an answer may have been taken
      * @throws CallException when it refuses, or none answers in time
      */
-    public String ask(List<byte[]> words, boolean changes) {
-        return new Question(words, changes).answer();
+    public <T extends KvReply> T ask(List<byte[]> words, boolean changes, Class<T> expected) {
+        return new Question(words, changes).answer(expected);
     }
 
     /** One request on its way from node to node. */
@@ -48,6 +50,7 @@ public final class GroupCalls {
         private final boolean changes;
         private final long deadlineNs = System.nanoTime() + timeout.toNanos();
         private long giveUpNs = Math.min(deadlineNs, System.nanoTime() + LEADERLESS_NS);
+        private final Denials denials = new Denials();
         private int next;
         private HostPort leader;
         private boolean mayBeTaken;
@@ -58,13 +61,13 @@ public final class GroupCalls {
             this.changes = changes;
         }
 
-        private String answer() {
+        private <T extends KvReply> T answer(Class<T> expected) {
             while (System.nanoTime() - giveUpNs < 0 && !Thread.currentThread().isInterrupted()) {
                 final HostPort node = leader != null ? leader : nodes.get(next);
                 leader = null;
                 final KvReply reply = ask(node);
-                if (reply instanceof KvReply.Bulk text && text.value() != null) {
-                    return new String(text.value(), StandardCharsets.UTF_8);
+                if (expected.isInstance(reply) && !reply.equals(KvReply.Bulk.ABSENT)) {
+                    return expected.cast(reply);
                 }
                 if (reply instanceof KvReply.Failure failure) {
                     heed(node, failure);
@@ -83,17 +86,25 @@ public final class GroupCalls {
         private KvReply ask(HostPort node) {
             boolean sent = false;
             final long nowNs = System.nanoTime();
-            try (RespConnection connection =
-                RespConnection.open(node, Math.min(deadlineNs, nowNs + CONNECT_NS))) {
+            try (RespConnection connection = connector.open(node, Math.min(deadlineNs, nowNs + CONNECT_NS),
+                Math.min(deadlineNs, nowNs + PATIENCE_NS))) {
                 connection.send(words);
                 sent = true;
                 connection.flush();
                 return connection.receive(Math.min(deadlineNs, nowNs + PATIENCE_NS));
             } catch (IOException e) {
+                if (denials.isFinal(node, e, nodes)) {
+                    throw denied(node + ": " + e.getMessage());
+                }
                 mayBeTaken |= sent && changes;
                 trouble = node + " does not answer (" + ClientCalls.reason(e) + ")";
                 return null;
             }
+        }
+
+        private CallException denied(String why) {
+            return mayBeTaken ? new CallException(Fate.UNKNOWN, "it may have been done, and now: " + why)
+                : new CallException(Fate.REFUSED, why);
         }
 
         private void heed(HostPort node, KvReply.Failure failure) {
@@ -113,6 +124,7 @@ public final class GroupCalls {
                     giveUpNs = Math.min(deadlineNs, System.nanoTime() + LEADERLESS_NS);
                 }
                 case UNAVAILABLE, OVERLOADED -> trouble = node + ": " + failure.message();
+                case NOAUTH, NOPERM -> throw denied(node + ": " + Denials.explained(failure));
                 default -> throw new CallException(Fate.REFUSED, failure.message().startsWith("unknown command")
                     ? node + " runs an older program, which knows no such request: start the newest one on all nodes"
                     : failure.message());

@@ -30,6 +30,11 @@ final class KnownNodes {
         this.given = given;
     }
 
+    /** Returns the members that nodes have named, or else the given addresses. */
+    List<HostPort> likely() {
+        return members.isEmpty() ? given : List.copyOf(members);
+    }
+
     HostPort first() {
         return given.getFirst();
     }

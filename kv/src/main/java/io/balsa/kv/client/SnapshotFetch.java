@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.SnapshotReply;
@@ -28,16 +29,16 @@ public final class SnapshotFetch implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /** @param timeout how long the node may take to write the snapshot */
-    public static SnapshotFetch open(HostPort node, Duration timeout) {
+    /** Connects to a node, which may take {@code timeout} to write the snapshot. */
+    public static SnapshotFetch open(HostPort node, Duration timeout, Connector connector) {
         try {
-            return new SnapshotFetch(node, RespConnection.open(node, deadline(shorter(timeout))), timeout);
+            return new SnapshotFetch(node, connector.open(node, deadline(shorter(timeout))), timeout);
         } catch (IOException e) {
-            throw new CallException(Fate.UNAVAILABLE, node + " does not answer (" + ClientCalls.reason(e) + ")");
+            throw Denials.ofOnly(node, e);
         }
     }
 
-    /** @param atLeast an index that must be in it */
+    /** Has the node take a snapshot that holds the entry {@code atLeast}. */
     public SnapshotReply take(long atLeast) {
         final KvReply reply = ask(timeout, "BALSA.SNAPSHOT", Long.toString(atLeast));
         if (reply instanceof KvReply.Values values) {
@@ -79,6 +80,9 @@ public final class SnapshotFetch implements AutoCloseable {
         }
         if (!(reply instanceof KvReply.Failure failure)) {
             return reply;
+        }
+        if (failure.code() == KvReply.Code.NOAUTH || failure.code() == KvReply.Code.NOPERM) {
+            throw new CallException(Fate.REFUSED, node + ": " + Denials.explained(failure));
         }
         throw failure.code() == KvReply.Code.UNAVAILABLE
             ? new CallException(Fate.UNAVAILABLE, node + ": " + failure.message())

@@ -4,10 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Decimal;
 import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvView;
+import io.balsa.kv.store.Right;
+import io.balsa.kv.store.Users;
+import io.balsa.kv.store.UsersChange;
 
 /** What must be asked of the leader: of its log, or of its state machine once that may be read. */
 public sealed interface Call {
@@ -23,19 +27,30 @@ public sealed interface Call {
     record CloseSession(long client) implements Call {
     }
 
+    /** Changes the users; the answer is 1, or 0 where another change came first. */
+    record ChangeUsers(UsersChange change) implements Call {
+        public List<byte[]> words() {
+            return List.of("BALSA.USERS".getBytes(StandardCharsets.US_ASCII), change.bytes());
+        }
+    }
+
     /** A read of a frozen view, without the log. */
     sealed interface Look extends Call {
-        /** @param readIndex all entries up to it are in the view, and all that was acknowledged before is among them */
-        KvReply at(KvView view, long readIndex);
+        /** Answers from a state that has the entries up to {@code readIndex}, and so all acknowledged before. */
+        KvReply at(KvView view, Users users, long readIndex);
 
         /** The same question in RESP, for another node. */
         List<byte[]> words();
+
+        default boolean isAllowed(Users users, Caller caller) {
+            return users.allows(caller, Right.READ);
+        }
     }
 
     /** A read of named keys. It can go through the log as well. */
     record Point(Command command) implements Look {
         @Override
-        public KvReply at(KvView view, long readIndex) {
+        public KvReply at(KvView view, Users users, long readIndex) {
             return view.read(command);
         }
 
@@ -54,7 +69,7 @@ public sealed interface Call {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Range(byte[] prefix, byte[] after, int limit) implements Look {
         @Override
-        public KvReply at(KvView view, long readIndex) {
+        public KvReply at(KvView view, Users users, long readIndex) {
             final KvView.Range range = view.range(prefix, after, limit);
             final List<byte[]> values = new ArrayList<>(range.keys().size() + 1);
             values.add(Decimal.format(range.more() ? 1 : 0));
@@ -78,7 +93,7 @@ public sealed interface Call {
     /** How many keys there are. */
     record Size() implements Look {
         @Override
-        public KvReply at(KvView view, long readIndex) {
+        public KvReply at(KvView view, Users users, long readIndex) {
             return new KvReply.Int(view.map().size());
         }
 
@@ -91,13 +106,36 @@ public sealed interface Call {
     /** Up to which index a state must come to show all that was acknowledged before the question (thesis §6.4). */
     record ReadIndex() implements Look {
         @Override
-        public KvReply at(KvView view, long readIndex) {
+        public KvReply at(KvView view, Users users, long readIndex) {
             return new KvReply.Int(readIndex);
+        }
+
+        @Override
+        public boolean isAllowed(Users users, Caller caller) {
+            return users.knows(caller);
         }
 
         @Override
         public List<byte[]> words() {
             return List.of("BALSA.READINDEX".getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    /** How often the users were changed. Open to all: a node without a cluster key must learn that it is locked. */
+    record UsersVersion() implements Look {
+        @Override
+        public KvReply at(KvView view, Users users, long readIndex) {
+            return new KvReply.Int(users.version());
+        }
+
+        @Override
+        public boolean isAllowed(Users users, Caller caller) {
+            return true;
+        }
+
+        @Override
+        public List<byte[]> words() {
+            return List.of("BALSA.USERS".getBytes(StandardCharsets.US_ASCII));
         }
     }
 }

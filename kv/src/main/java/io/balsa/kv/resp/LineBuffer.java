@@ -57,6 +57,10 @@ final class LineBuffer {
         return negative ? -number : number;
     }
 
+    int length() {
+        return length;
+    }
+
     String text() {
         return new String(bytes, 0, length, StandardCharsets.UTF_8);
     }

@@ -8,7 +8,8 @@ import io.balsa.raft.Change;
 import io.balsa.raft.Reading;
 
 /** What a client asks of the node it is connected to. */
-public sealed interface Request {
+public sealed interface Request permits Request.Immediate, Request.Plain, Request.InSession, Request.Keys,
+    Request.Scan, Request.OfSnapshots, Request.OfGroup, Request.Control, Request.OfConnection, AccessRequest {
     /** Answered without asking anybody. */
     record Immediate(KvReply reply) implements Request {
     }
@@ -83,6 +84,14 @@ public sealed interface Request {
         /** The client gives itself a name; an empty one takes it back. */
         @SuppressWarnings("ArrayRecordComponent") // never compared
         record Rename(byte[] name) implements OfConnection {
+            public Rename {
+                for (final byte letter : name) {
+                    if (letter < '!' || letter > '~') {
+                        throw new IllegalArgumentException(
+                            "Client names cannot contain spaces, newlines or special characters.");
+                    }
+                }
+            }
         }
 
         /** The reads that follow are served in this way. */

@@ -62,8 +62,7 @@ public final class RequestParser {
                 exactly(0, name, words);
                 yield new Request.OfConnection.Reset();
             }
-            case "AUTH" -> throw new Refusal("AUTH: a node has no password; protect its port");
-            case "HELLO" -> hello(words);
+            case "AUTH", "HELLO", "ACL", "BALSA.KEY", "BALSA.AS", "BALSA.USERS" -> AccessWords.parse(name, words);
             case "INFO" -> Request.Control.INFO;
             case "CONFIG" -> config(words);
             case "DBSIZE" -> {
@@ -281,7 +280,7 @@ public final class RequestParser {
                 exactly(1, CLIENT, words);
                 yield new Request.OfConnection.Name();
             }
-            case "SETNAME" -> new Request.OfConnection.Rename(clientName(exactly(2, CLIENT, words).get(2)));
+            case "SETNAME" -> new Request.OfConnection.Rename(exactly(2, CLIENT, words).get(2));
             case "SETINFO" -> {
                 exactly(3, CLIENT, words); // nobody lists the libraries of clients
                 yield immediate(KvReply.Ok.OK);
@@ -301,15 +300,6 @@ public final class RequestParser {
         };
     }
 
-    private static byte[] clientName(byte[] name) throws Refusal {
-        for (final byte letter : name) {
-            if (letter < '!' || letter > '~') {
-                throw new Refusal("Client names cannot contain spaces, newlines or special characters.");
-            }
-        }
-        return name;
-    }
-
     private static void onOrOff(byte[] word) throws Refusal {
         if (!ascii(word).equals("ON") && !ascii(word).equals("OFF")) {
             throw new Refusal("syntax error");
@@ -321,17 +311,6 @@ public final class RequestParser {
             throw new Refusal("CONFIG GET only; a node is configured when it is started");
         }
         return immediate(new KvReply.Values(List.of()));
-    }
-
-    private static Request hello(List<byte[]> words) throws Refusal {
-        if (words.size() > 1 && !ascii(words.get(1)).equals("2")) {
-            return immediate(new KvReply.Failure(KvReply.Code.NOPROTO, "this node speaks protocol version 2"));
-        }
-        if (words.size() > 2) {
-            throw new Refusal("HELLO takes a protocol version only");
-        }
-        return immediate(new KvReply.Values(List.of(bytes("server"), bytes("balsa"), bytes("proto"), bytes("2"),
-            bytes("mode"), bytes("standalone"), bytes("role"), bytes("master"))));
     }
 
     private static void checkKey(byte[] key) throws Refusal {
@@ -398,10 +377,6 @@ public final class RequestParser {
     private static String ascii(byte[] word) {
         return new String(word, 0, Math.min(word.length, LONGEST_NAME), StandardCharsets.US_ASCII)
             .toUpperCase(Locale.ROOT);
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Ends the parsing of one request with what to answer. */

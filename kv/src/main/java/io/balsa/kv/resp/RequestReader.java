@@ -3,6 +3,7 @@ package io.balsa.kv.resp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import io.balsa.kv.store.Command;
@@ -29,6 +30,9 @@ public final class RequestReader {
     private static final byte[] DISCARDED = {};
     /** As with Redis: who declares more speaks another protocol. */
     private static final int MAX_WORD_BYTES = 512 << 20;
+    /** Redis' limits for a client that has yet to authenticate. */
+    private static final int STRANGER_WORDS = 10;
+    private static final int STRANGER_BYTES = ReadBudget.SMALL_BYTES;
     private static final int NONE = -1;
     private static final byte[] WORD_END = {'\r', '\n'};
 
@@ -45,19 +49,38 @@ public final class RequestReader {
     private int reserved;
     private KvReply.Failure refusal;
     private ProtocolException broken;
+    private boolean restricted;
+    /** Follows a request of a stranger, and is parsed when that one is taken: it may be a login. Or null. */
+    private byte[] postponed;
+    private int postponedFrom;
 
     public RequestReader(ReadBudget budget) {
         this.budget = budget;
     }
 
-    /** Takes what was read from the socket. */
+    /** Sets whether the client has yet to authenticate, and may send small requests only. */
+    public void restrict(boolean isStranger) {
+        restricted = isStranger;
+    }
+
+    /** Takes what was read from the socket. A restricted reader is fed only after {@link #next} returned null. */
     public void feed(byte[] data, int length) {
+        parse(restricted ? Arrays.copyOf(data, length) : data, 0, length);
+    }
+
+    private void parse(byte[] data, int from, int length) {
+        postponed = null;
         if (broken != null) {
             return;
         }
         try {
-            int at = 0;
+            int at = from;
             while (at < length) {
+                if (restricted && !complete.isEmpty()) {
+                    postponed = data;
+                    postponedFrom = at;
+                    return;
+                }
                 at = wordLeft == NONE ? readLine(data, at, length) : readWord(data, at, length);
             }
         } catch (ProtocolException e) {
@@ -71,6 +94,9 @@ public final class RequestReader {
      * @throws ProtocolException once every request before the error was handed out
      */
     public RawRequest next() throws ProtocolException {
+        if (postponed != null && complete.isEmpty()) {
+            parse(postponed, postponedFrom, postponed.length);
+        }
         final RawRequest request = complete.poll();
         if (request == null && broken != null) {
             throw broken;
@@ -99,6 +125,9 @@ public final class RequestReader {
             at++;
         }
         line.add(data, from, at - from);
+        if (restricted && line.length() > STRANGER_BYTES) {
+            throw new ProtocolException("Protocol error: unauthenticated inline request is too big");
+        }
         if (at == length) {
             return at;
         }
@@ -166,6 +195,9 @@ public final class RequestReader {
             throw new ProtocolException("Protocol error: an array of " + count + " words, the limit is "
                 + (Limits.ARGUMENTS + Limits.ENVELOPE_WORDS));
         }
+        if (restricted && count > STRANGER_WORDS) {
+            throw new ProtocolException("Protocol error: unauthenticated multibulk length");
+        }
         wordsMissing = (int) Math.max(0, count);
         words = new ArrayList<>(Math.min(wordsMissing, 16)); // a declared count is not yet a reason to take memory
         bytes = 0;
@@ -177,6 +209,9 @@ public final class RequestReader {
             throw new ProtocolException("Protocol error: invalid bulk length");
         }
         bytes += length + Limits.ARGUMENT_OVERHEAD;
+        if (restricted && bytes > STRANGER_BYTES) {
+            throw new ProtocolException("Protocol error: unauthenticated bulk length");
+        }
         if (refusal == null) {
             check(length);
         }

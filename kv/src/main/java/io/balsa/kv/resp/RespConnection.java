@@ -1,12 +1,19 @@
 package io.balsa.kv.resp;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
 
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Decimal;
 import io.balsa.kv.store.KvReply;
 
 /**
@@ -17,35 +24,66 @@ public final class RespConnection implements AutoCloseable {
     /** What a socket's buffers take without anybody reading. */
     private static final int SENT_AT_ONCE_BYTES = 32 << 10;
 
+    /** Beneath TLS, whose own close would wait for a writer that is stuck. */
     private final Socket socket = new Socket();
     private ByteArrayOutputStream unsent = new ByteArrayOutputStream();
     private RespWriter writer = new RespWriter(unsent);
     private final ReplyReader replies;
+    private final OutputStream out;
+    private final byte[] serverKey;
+    private boolean provedKey;
+    private Caller caller = Caller.ANONYMOUS;
 
-    private RespConnection(HostPort address, long deadlineNs) throws IOException {
+    RespConnection(HostPort address, Optional<TlsContext> tls, long deadlineNs) throws IOException {
         try {
             socket.setTcpNoDelay(true);
             socket.connect(address.resolved(), millisUntil(deadlineNs));
-            replies = new ReplyReader(socket.getInputStream());
+            socket.setSoTimeout(millisUntil(deadlineNs));
+            final Socket outer = tls.isPresent() ? tls.get().secure(socket, address) : socket;
+            serverKey = outer instanceof SSLSocket secured
+                ? secured.getSession().getPeerCertificates()[0].getPublicKey().getEncoded() : new byte[0];
+            out = outer.getOutputStream();
+            replies = new ReplyReader(outer.getInputStream());
         } catch (IOException e) {
             socket.close();
             throw e;
         }
     }
 
+    /** Connects without TLS, as the default user; a {@link Connector} has the other ways. */
     public static RespConnection open(HostPort address, long deadlineNs) throws IOException {
-        final RespConnection connection = new RespConnection(address, deadlineNs);
-        try {
-            connection.send(List.of("BALSA.DIRECT".getBytes(StandardCharsets.US_ASCII)));
-            connection.flush();
-            if (!connection.receive(deadlineNs).equals(KvReply.Ok.OK)) {
-                throw new ProtocolException(address + " is not a Balsa node");
-            }
-            return connection;
-        } catch (IOException e) {
-            connection.close();
-            throw e;
+        return Connector.PLAIN.open(address, deadlineNs);
+    }
+
+    /** Returns the encoded public key of the node; empty without TLS. */
+    byte[] serverKey() {
+        return serverKey;
+    }
+
+    void provedKey() {
+        provedKey = true;
+        caller = Caller.KEY_HOLDER;
+    }
+
+    /** Tells whether the node believes this connection that it speaks for a client. */
+    public boolean canActFor(Caller client) {
+        return provedKey || client.isAnonymous();
+    }
+
+    /** Has the next commands executed for a client. Returns true when that took a command, whose reply will come. */
+    public boolean actFor(Caller client) {
+        if (caller.equals(client)) {
+            return false;
         }
+        caller = client;
+        send(List.of("BALSA.AS".getBytes(UTF_8), Decimal.format(client.user()), Decimal.format(client.password())));
+        return true;
+    }
+
+    KvReply ask(long deadlineNs, String... words) throws IOException {
+        send(Stream.of(words).map(word -> word.getBytes(UTF_8)).toList());
+        flush();
+        return receive(deadlineNs);
     }
 
     /** Adds a command to what {@link #flush} sends. */
@@ -62,7 +100,7 @@ public final class RespConnection implements AutoCloseable {
         final byte[] bytes = unsent.toByteArray(); // writeTo() would hold a lock, and with it a carrier thread
         if (bytes.length <= SENT_AT_ONCE_BYTES) {
             unsent.reset();
-            socket.getOutputStream().write(bytes);
+            out.write(bytes);
         } else {
             // Not kept for the next round: one large command must not cost its connection that much memory for good.
             unsent = new ByteArrayOutputStream();
@@ -90,7 +128,7 @@ public final class RespConnection implements AutoCloseable {
 
     private void sendOrClose(byte[] bytes) {
         try {
-            socket.getOutputStream().write(bytes);
+            out.write(bytes);
         } catch (IOException e) {
             closeSocket(); // wakes the reader, which reports it
         }

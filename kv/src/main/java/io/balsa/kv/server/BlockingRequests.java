@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.Control;
 import io.balsa.kv.store.KvReply;
@@ -15,22 +16,54 @@ import io.balsa.raft.spi.Membership;
 final class BlockingRequests implements AutoCloseable {
     private final RespServer.Shared shared;
     private final SnapshotDesk snapshots;
+    private final Permissions permissions;
+    private final LoginCommands logins;
 
-    BlockingRequests(RespServer.Shared shared) {
+    BlockingRequests(RespServer.Shared shared, Permissions permissions, LoginCommands logins) {
         this.shared = shared;
+        this.permissions = permissions;
+        this.logins = logins;
         this.snapshots = new SnapshotDesk(shared.replica(), shared.snapshots(), shared.requestDeadlineNs());
     }
 
-    KvReply answer(Request request) {
+    Response answer(Request request) {
+        if (request instanceof AccessRequest access) {
+            return logins.answer(access);
+        }
+        if (!permissions.caller().holdsKey() && !knowsUsersFor(request)) {
+            return Response.of(ReplicatedUsers.UNCONFIRMED);
+        }
+        final KvReply refusal = permissions.refusal(shared.machine().users(), request);
+        return Response.of(refusal != null ? refusal : execute(request));
+    }
+
+    /**
+     * Brings the users as far up to date as a request needs them. A node that has found no leader since its start shows
+     * no data, and shows its status to its own host. Without a cluster key it guards only data and members.
+     */
+    private boolean knowsUsersFor(Request request) {
+        final boolean hasKey = shared.access().protection().key().isPresent();
+        final boolean confirmed = shared.router().usersAreConfirmed();
+        final boolean suffice = switch (request) {
+            case Request.OfSnapshots.Fetch fetch -> confirmed && (!hasKey || fetch.offset() > 0);
+            case Request.OfSnapshots taking -> !hasKey;
+            case Request.OfGroup asked when !(asked instanceof Request.OfGroup.Members) -> confirmed && !hasKey;
+            default -> confirmed || !hasKey || permissions.isLocal();
+        };
+        return suffice || shared.access().users().refresh();
+    }
+
+    private KvReply execute(Request request) {
         return switch (request) {
             case Request.OfSnapshots asked -> snapshots.answer(asked);
             case Request.OfGroup asked -> new GroupDesk(shared.replica(), shared.router(),
                 Duration.ofNanos(shared.requestDeadlineNs())).answer(asked);
-            case Control control when control == Control.STATUS -> text(StatusText.json(shared.replica().status(),
-                shared.replica().standing(), shared.machine(), shared.router().gate().limit(),
-                shared.replica().sealStatus()));
-            case Control control when control == Control.INFO -> text(StatusText.info(shared.replica().status(),
-                shared.machine().sessionCount(), shared.machine().view().map().size()));
+            case Control control when control == Control.STATUS ->
+                Response.text(StatusText.json(shared.replica().status(), shared.replica().standing(), shared.machine(),
+                    shared.router().gate().limit(), shared.replica().sealStatus()));
+            case Control control when control == Control.INFO ->
+                Response.text(StatusText.info(shared.replica().status(),
+                    shared.machine().sessionCount(), shared.machine().view().map().size()));
             case Control control when control == Control.NODES -> otherMembers();
             default -> throw new IllegalStateException(request + " is answered at once");
         };
@@ -47,10 +80,6 @@ final class BlockingRequests implements AutoCloseable {
             }
         }
         return new KvReply.Values(addresses);
-    }
-
-    private static KvReply text(String text) {
-        return new KvReply.Bulk(text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

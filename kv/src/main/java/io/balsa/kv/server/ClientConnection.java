@@ -2,6 +2,9 @@ package io.balsa.kv.server;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 
 import io.balsa.kv.resp.HttpException;
 import io.balsa.kv.resp.RespWriter;
@@ -25,12 +28,13 @@ final class ClientConnection {
     private final ClientSocket socket;
     private final SocketLoop loop;
     private final RespServer.Shared shared;
-    private final Runnable onEnd;
+    private final Consumer<ClientConnection> onEnd;
     private final Runnable proceed = this::proceed;
     private final Runnable onAnswer;
     private final Pipeline pipeline;
     private final BlockingRequests blocking;
     private final Conversation conversation;
+    private final Permissions permissions;
     private final RespWriter writer;
     private final RequestBatch batch;
     /** The loop has this batch, and waits for answers since then. */
@@ -40,9 +44,11 @@ final class ClientConnection {
     private boolean apart;
     private boolean answered;
     private boolean ended;
+    private volatile boolean awaitsHandshake;
 
-    /** @param onEnd called once, when the socket is closed */
-    ClientConnection(ClientSocket socket, SocketLoop loop, RespServer.Shared shared, Runnable onEnd) {
+    /** Calls {@code onEnd} once, when the socket is closed. */
+    ClientConnection(ClientSocket socket, Origin origin, SocketLoop loop, RespServer.Shared shared,
+                     Consumer<ClientConnection> onEnd) {
         this.socket = socket;
         this.loop = loop;
         this.shared = shared;
@@ -50,13 +56,30 @@ final class ClientConnection {
         this.onAnswer = () -> loop.execute(proceed);
         this.writer = new RespWriter(socket);
         this.conversation = new Conversation(shared.connections().incrementAndGet());
-        this.batch = new RequestBatch(socket, loop, shared, conversation, writer);
-        this.blocking = new BlockingRequests(shared);
+        this.permissions = new Permissions(origin);
+        this.awaitsHandshake = shared.access().protection().tls().isPresent();
+        this.batch = new RequestBatch(socket, loop, shared, conversation, permissions, writer);
+        this.blocking =
+            new BlockingRequests(shared, permissions, new LoginCommands(shared, permissions, conversation, socket));
         this.pipeline = new Pipeline(shared.router(), conversation.reads(), loop.reads(), shared.sessions(),
             shared.requestDeadlineNs());
     }
 
-    /** Begins to listen to the client. On the loop's thread, like all that is not private. */
+    Origin origin() {
+        return permissions.origin();
+    }
+
+    /** Tells whether the client has yet to finish the handshake or to authenticate. For any thread. */
+    boolean isStranger() {
+        return awaitsHandshake || permissions.isStranger(shared.machine().users());
+    }
+
+    /** Ends the connection soon. For any thread. */
+    void evict() {
+        loop.execute(this::abandon);
+    }
+
+    /** Begins to listen to the client. On the loop's thread, like the methods that follow. */
     void start() {
         try {
             socket.register(this);
@@ -70,6 +93,9 @@ final class ClientConnection {
         if (apart || pending) {
             socket.listen(false);
             socket.wake();
+        } else if (awaitsHandshake) {
+            apart = true;
+            Thread.ofVirtual().name("resp-" + conversation.id()).start(this::handshake);
         } else {
             batch.isReadable();
             proceed();
@@ -82,13 +108,13 @@ final class ClientConnection {
      * @return whether this still waits for some here
      */
     boolean look(long nowNs) {
-        if (pending && nowNs - pendingSinceNs > PATIENCE_NS) {
+        if (pending && !ended && nowNs - pendingSinceNs > PATIENCE_NS) {
             leave();
         }
         return pending;
     }
 
-    /** The loop has ended. */
+    /** Ends the connection, whatever is under way. */
     void abandon() {
         if (apart) {
             closeSocket(); // its thread notices, and ends the connection
@@ -132,10 +158,16 @@ final class ClientConnection {
 
     /** @return false when there is nothing to do here */
     private boolean beginBatch() throws IOException {
+        pipeline.actFor(permissions.caller()); // first: the last request of a batch may change the caller
         batch.collect();
         if (batch.isEmpty()) {
             if (batch.endsConnection()) {
                 end();
+            } else if (batch.isFollowed()) {
+                socket.listen(false); // or each turn of the selector would queue one more
+                loop.execute(proceed);
+            } else {
+                socket.listen(true);
             }
             return false;
         }
@@ -181,7 +213,31 @@ final class ClientConnection {
 
     private void comeBack() {
         apart = false;
-        endBatch();
+        if (socket.isOpen()) {
+            endBatch();
+        } else {
+            end();
+        }
+    }
+
+    private void handshake() {
+        final Protection protection = shared.access().protection();
+        try {
+            try {
+                socket.secure(protection.tls().orElseThrow().serverEngine(protection.requiresCertificates()),
+                    shared.access().handshakes(), System.nanoTime() + protection.costs().loginTime().toNanos());
+                batch.isReadable(); // requests may have come with the end of the handshake
+                awaitsHandshake = false;
+            } catch (SSLException e) {
+                shared.access().failedHandshakes().log(System.nanoTime(), "the TLS handshake with " + origin().network()
+                    + " failed (" + e.getMessage() + "); the connection is closed. Check that client's TLS settings");
+                letItReadTheError();
+            }
+        } catch (IOException | TimeoutException e) {
+            // the client is gone or too slow
+        } finally {
+            loop.execute(awaitsHandshake ? this::end : this::comeBack);
+        }
     }
 
     private void serveApart() {
@@ -192,9 +248,9 @@ final class ClientConnection {
             }
             if (batch.last() != null) {
                 writer.flush(); // what was before need not wait for a snapshot
-                final KvReply reply = blocking.answer(batch.last());
+                final Response response = blocking.answer(batch.last());
                 if (batch.isLastAnswered()) {
-                    writer.reply(reply);
+                    response.writeTo(writer);
                 }
             }
             if (batch.broken() != null) {
@@ -245,13 +301,17 @@ final class ClientConnection {
         }
         ended = true;
         pipeline.close();
+        if (loop.isCurrentThread()) { // elsewhere a write would wait
+            socket.endTls();
+        }
         closeSocket();
         blocking.close();
         batch.close();
-        onEnd.run();
+        onEnd.accept(this);
     }
 
-    private void closeSocket() {
+    /** For any thread. */
+    void closeSocket() {
         try {
             socket.close();
         } catch (IOException e) {

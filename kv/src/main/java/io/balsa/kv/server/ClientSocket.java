@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLEngine;
 
 /**
  * A client's socket, watched by a {@link SocketLoop}. On the loop's thread nothing waits: what the kernel does not take
@@ -20,6 +22,8 @@ final class ClientSocket extends OutputStream {
     private final SocketChannel channel;
     private final SocketLoop loop;
     private SelectionKey key;
+    /** Null without TLS, and until the handshake is complete. */
+    private TlsLayer tls;
     private ByteBuffer kept = NOTHING;
     /** Waits for the socket, on a thread of its own. */
     private volatile Thread waiter;
@@ -34,6 +38,22 @@ final class ClientSocket extends OutputStream {
         channel.configureBlocking(false);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         key = channel.register(loop.selector(), SelectionKey.OP_READ, connection);
+    }
+
+    /** Makes the TLS handshake. Not on the loop's thread. */
+    void secure(SSLEngine engine, SlowWork computing, long deadlineNs) throws IOException, TimeoutException {
+        final TlsLayer layer = new TlsLayer(engine, this);
+        layer.handshake(computing, deadlineNs);
+        tls = layer;
+    }
+
+    /** Returns the encoded public key that the client was shown; empty without TLS. */
+    byte[] serverKey() {
+        return tls == null ? new byte[0] : tls.serverKey();
+    }
+
+    boolean isOpen() {
+        return channel.isOpen();
     }
 
     /** Whether the client is to be heard. On the loop's thread. */
@@ -57,7 +77,12 @@ final class ClientSocket extends OutputStream {
 
     /** Takes what has come: how much, or -1 at the end. Does not wait. */
     int read(byte[] into) throws IOException {
-        return channel.read(ByteBuffer.wrap(into));
+        return tls == null ? receive(ByteBuffer.wrap(into)) : tls.read(into);
+    }
+
+    /** Reads beneath TLS. */
+    int receive(ByteBuffer into) throws IOException {
+        return channel.read(into);
     }
 
     /** Waits until there is something to read, the socket is closed, or the time is up. Not on the loop's thread. */
@@ -81,6 +106,15 @@ final class ClientSocket extends OutputStream {
             return;
         }
         final ByteBuffer data = ByteBuffer.wrap(bytes, offset, length);
+        if (tls == null) {
+            send(data);
+        } else {
+            tls.write(data);
+        }
+    }
+
+    /** Writes beneath TLS. */
+    void send(ByteBuffer data) throws IOException {
         if (loop.isCurrentThread()) {
             if (!isCongested()) {
                 channel.write(data);
@@ -99,12 +133,18 @@ final class ClientSocket extends OutputStream {
     public void flush() throws IOException {
         if (!loop.isCurrentThread()) {
             drain(kept);
+            kept = NOTHING;
         }
     }
 
+    /** Leaves room for more, since a long answer comes in many pieces. */
     private void keep(ByteBuffer data) {
-        final ByteBuffer all = ByteBuffer.allocate(kept.remaining() + data.remaining());
-        kept = all.put(kept).put(data).flip();
+        final int length = data.remaining();
+        if (kept.capacity() - kept.limit() < length) {
+            kept = ByteBuffer.allocate(kept.remaining() + Math.max(length, kept.remaining() / 4)).put(kept).flip();
+        }
+        final int end = kept.limit();
+        kept.limit(end + length).put(end, data, data.position(), length);
     }
 
     private void drain(ByteBuffer data) throws IOException {
@@ -136,7 +176,15 @@ final class ClientSocket extends OutputStream {
         }
     }
 
+    /** Tells a TLS client that the end is intended. For the thread that has the connection. */
+    void endTls() {
+        if (tls != null) {
+            tls.close();
+        }
+    }
+
     void shutdownOutput() throws IOException {
+        endTls();
         channel.shutdownOutput();
     }
 

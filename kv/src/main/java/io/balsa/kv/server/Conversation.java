@@ -2,6 +2,7 @@ package io.balsa.kv.server;
 
 import java.util.Optional;
 
+import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.ReadingWords;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.OfConnection.Replies;
@@ -44,6 +45,10 @@ final class Conversation {
         return reads;
     }
 
+    void rename(byte[] newName) {
+        name = newName;
+    }
+
     /** Takes the next request. Returns its answer, or nothing where it is to be executed. */
     Optional<KvReply> take(Request request) {
         skipsThis = skipsNext;
@@ -60,6 +65,7 @@ final class Conversation {
             case Request.Immediate immediate -> null;
             case Request.OfSnapshots ofSnapshots -> null;
             case Request.OfGroup ofGroup -> null;
+            case AccessRequest access -> null;
             case Request.Control control -> null;
         });
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 import com.google.gson.JsonParseException;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.KvReply;
@@ -25,12 +26,14 @@ final class FollowerHeaps {
 
     private final Replica replica;
     private final GrowthGate gate;
+    private final Connector connector;
     /** What each member said last: one that is away will come back. */
     private final Map<Integer, Long> limits = new HashMap<>();
 
-    FollowerHeaps(Replica replica, GrowthGate gate) {
+    FollowerHeaps(Replica replica, GrowthGate gate, Connector connector) {
         this.replica = replica;
         this.gate = gate;
+        this.connector = connector;
     }
 
     /**
@@ -58,9 +61,9 @@ final class FollowerHeaps {
         return known;
     }
 
-    private static OptionalLong limitOf(String address) {
+    private OptionalLong limitOf(String address) {
         final long deadlineNs = System.nanoTime() + PATIENCE_NS;
-        try (RespConnection connection = RespConnection.open(HostPort.parse(address), deadlineNs)) {
+        try (RespConnection connection = connector.open(HostPort.parse(address), deadlineNs)) {
             connection.send(STATUS);
             connection.flush();
             return connection.receive(deadlineNs) instanceof KvReply.Bulk(byte[] json) && json != null

@@ -1,14 +1,20 @@
 package io.balsa.kv.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.CommandEncoder;
 import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.KvView;
+import io.balsa.kv.store.Right;
+import io.balsa.kv.store.Users;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
@@ -25,20 +31,31 @@ final class LocalRoute implements Route {
     /** Null: this route asks for its reads itself, and may wait for the replica's status. */
     private final SharedReads shared;
     private final ConnectionReads reads;
+    private final BooleanSupplier usersAreConfirmed;
+    private Caller caller = Caller.ANONYMOUS;
     /** One question serves all reads of a round: it is asked after all of them arrived. */
     private Permission permission;
 
     LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
-        this(replica, machine, gate, null, new ConnectionReads());
+        this(replica, machine, gate, null, new ConnectionReads(), () -> true);
     }
 
     /** Makes the route of one connection. Where {@code shared} asks for its reads, nothing here waits. */
-    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared, ConnectionReads reads) {
+    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared, ConnectionReads reads,
+               BooleanSupplier usersAreConfirmed) {
         this.replica = replica;
         this.machine = machine;
         this.gate = gate;
         this.shared = shared;
         this.reads = reads;
+        this.usersAreConfirmed = usersAreConfirmed;
+    }
+
+    /** A store without users names no caller in its log, which programs of level 1 must be able to read. */
+    @Override
+    public void actFor(Caller next) {
+        caller = next;
+        encoder.actFor(next.holdsKey() && machine.users().isInitial() ? Caller.ANONYMOUS : next);
     }
 
     @Override
@@ -46,7 +63,7 @@ final class LocalRoute implements Route {
         final long growth = gate.admit(command);
         // A follower leaves it to the leader. Where nothing may wait it is not known who leads: it is tried again.
         if (growth == GrowthGate.REFUSED && (shared != null || replica.status().role() == Role.LEADER)) {
-            final Write refused = new Write(gate, 0);
+            final Write refused = new Write(gate, 0, false);
             refused.complete(new Result.Refused(gate.refusal(), shared != null));
             return refused;
         }
@@ -58,6 +75,7 @@ final class LocalRoute implements Route {
         return switch (call) {
             case Call.OpenSession open -> offer(encoder.open(), 0);
             case Call.CloseSession close -> offer(encoder.close(close.client()), 0);
+            case Call.ChangeUsers change -> offer(encoder.change(change.change()), 0);
             case Call.Look look -> look(look);
             case Call.Update update -> throw new IllegalArgumentException("an update needs a session");
         };
@@ -74,7 +92,7 @@ final class LocalRoute implements Route {
     }
 
     private Attempt offer(int length, long growth) {
-        final Write write = new Write(gate, growth);
+        final Write write = new Write(gate, growth, caller.holdsKey());
         write.taken(replica.offer(encoder.buffer(), 0, length, write));
         return write;
     }
@@ -107,10 +125,19 @@ final class LocalRoute implements Route {
             if (!(result instanceof Result.Answered(KvReply.Int(long readIndex)))) {
                 return result;
             }
+            if (permission.reading.equals(Reading.STALE) && !route.caller.holdsKey()
+                && !route.usersAreConfirmed.getAsBoolean()) {
+                return new Result.Refused(ReplicatedUsers.UNCONFIRMED, true);
+            }
             route.reads.serving(permission.reading, route.replica);
             final KvView view = route.machine.view();
+            final Users users = route.machine.users();
+            if (!look.isAllowed(users, route.caller)) {
+                return new Result.Answered(
+                    users.refusal(route.caller, Right.READ, new String(look.words().getFirst(), US_ASCII)));
+            }
             return view.isReplaced() ? new Result.Lost("the state of this node is being replaced")
-                : new Result.Answered(look.at(view, readIndex));
+                : new Result.Answered(look.at(view, users, readIndex));
         }
     }
 
@@ -187,11 +214,14 @@ final class LocalRoute implements Route {
     private static final class Write extends Question implements Completion<KvReply> {
         private final GrowthGate gate;
         private final long growth;
+        /** A key holder was logged as anonymous before this node had applied the users, and is named next time. */
+        private final boolean mayRetry;
 
         /** Holds the growth that {@code gate} admitted until the write is settled. */
-        Write(GrowthGate gate, long growth) {
+        Write(GrowthGate gate, long growth, boolean mayRetry) {
             this.gate = gate;
             this.growth = growth;
+            this.mayRetry = mayRetry;
         }
 
         @Override
@@ -202,7 +232,10 @@ final class LocalRoute implements Route {
 
         @Override
         public void onCommitted(long index, KvReply reply) {
-            complete(new Result.Answered(reply));
+            // A command that its caller may not run has used no number of its session.
+            complete(reply instanceof KvReply.Failure failure
+                && (failure.code() == KvReply.Code.NOAUTH || failure.code() == KvReply.Code.NOPERM)
+                    ? new Result.Refused(failure, mayRetry) : new Result.Answered(reply));
         }
 
         @Override

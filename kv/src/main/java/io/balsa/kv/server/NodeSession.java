@@ -3,11 +3,14 @@ package io.balsa.kv.server;
 /** A session this node opened for connections that bring none of their own. One connection uses it at a time. */
 final class NodeSession {
     final long client;
+    /** See {@link io.balsa.kv.store.Caller#owner}. */
+    final long owner;
     private long lastAssigned;
     private long acknowledged;
 
-    NodeSession(long client) {
+    NodeSession(long client, long owner) {
         this.client = client;
+        this.owner = owner;
     }
 
     long acknowledged() {

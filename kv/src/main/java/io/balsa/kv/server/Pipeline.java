@@ -10,6 +10,7 @@ import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Route.Attempt;
 import io.balsa.kv.server.Route.Result;
+import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvReply.Code;
 
@@ -75,6 +76,7 @@ final class Pipeline {
     private final ConnectionReads reads;
     private final SessionPool sessions;
     private final long requestDeadlineNs;
+    private Caller caller = Caller.ANONYMOUS;
     private NodeSession session;
     private boolean running;
     private boolean direct;
@@ -105,6 +107,15 @@ final class Pipeline {
         direct = true;
     }
 
+    /** Sets for whom the next batch is executed. A session stays with its user. */
+    void actFor(Caller next) {
+        if (next.owner() != caller.owner()) {
+            close();
+        }
+        caller = next;
+        here.actFor(next);
+    }
+
     /** Takes slots to be answered, and submits them if that is possible here and now. Does not wait. */
     void begin(List<Slot> slots) {
         start();
@@ -112,7 +123,7 @@ final class Pipeline {
         for (final Slot slot : slots) {
             asks |= slot.reply == null;
             if (slot.needsNumber() && session == null) {
-                session = sessions.take();
+                session = sessions.take(caller.owner());
                 if (session == null) {
                     return; // one must be opened
                 }
@@ -197,7 +208,7 @@ final class Pipeline {
             final Slot slot = slots.get(i);
             if (slot.needsNumber()) {
                 if (session == null) {
-                    session = sessions.take();
+                    session = sessions.take(caller.owner());
                 }
                 if (session == null) {
                     slot.reply = openSession();
@@ -230,7 +241,7 @@ final class Pipeline {
             }
         }
         if (open.reply instanceof KvReply.Int client) {
-            session = new NodeSession(client.value());
+            session = new NodeSession(client.value(), caller.owner());
             return null;
         }
         return open.reply;
@@ -245,6 +256,7 @@ final class Pipeline {
     private Optional<Route> route() {
         final Optional<Route> way = direct ? Optional.of(local)
             : router.route(local, reads.needed(), lookAnew, deadlineNs);
+        way.ifPresent(route -> route.actFor(caller));
         lookAnew = false;
         return way;
     }
@@ -319,6 +331,7 @@ final class Pipeline {
                 case Call.Look look -> way.submit(look);
                 case Call.OpenSession open -> way.submit(open);
                 case Call.CloseSession close -> way.submit(close);
+                case Call.ChangeUsers change -> way.submit(change);
             };
             if (slot.attempt.isRefused()) {
                 return; // what comes later must not overtake it

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Decimal;
 import io.balsa.kv.store.KvReply;
@@ -25,9 +26,13 @@ final class RemoteRoute implements Route {
     private static final byte[] OPEN = "BALSA.OPEN".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] CLOSE = "BALSA.CLOSE".getBytes(StandardCharsets.US_ASCII);
 
-    private static final Attempt REFUSED = new Attempt() {
-        private static final Result WHY = Result.Refused.because(Outcome.Reason.OVERLOADED);
+    private static final Attempt REFUSED = new Unsent(Result.Refused.because(Outcome.Reason.OVERLOADED));
+    private static final Attempt WITHOUT_KEY = new Unsent(new Result.Refused(new KvReply.Failure(
+        KvReply.Code.UNAVAILABLE, "this node and the leader need a cluster key to pass on a user's requests; not "
+            + "executed"),
+        false));
 
+    private record Unsent(Result why) implements Attempt {
         @Override
         public boolean isRefused() {
             return true;
@@ -35,14 +40,15 @@ final class RemoteRoute implements Route {
 
         @Override
         public Result await(long deadlineNs) {
-            return WHY;
+            return why;
         }
-    };
+    }
 
     private final Upstreams upstreams;
     private final HostPort address;
     private final RespConnection connection;
     private final BooleanSupplier stillLeads;
+    private Caller caller = Caller.ANONYMOUS;
     private long sent;
     private long received;
     private boolean broken;
@@ -73,6 +79,12 @@ final class RemoteRoute implements Route {
     }
 
     @Override
+    public void actFor(Caller next) {
+        // before there are users, the leader may still lack the key that a client has shown here
+        caller = next.holdsKey() && !connection.canActFor(next) ? Caller.ANONYMOUS : next;
+    }
+
+    @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
         if (!hasRoomFor(command)) {
             return REFUSED;
@@ -91,6 +103,7 @@ final class RemoteRoute implements Route {
         return switch (call) {
             case Call.OpenSession open -> send(List.of(OPEN));
             case Call.CloseSession close -> send(List.of(CLOSE, Decimal.format(close.client())));
+            case Call.ChangeUsers change -> send(change.words());
             case Call.Point point -> hasRoomFor(point.command()) ? send(point.words()) : REFUSED;
             case Call.Look look -> send(look.words());
             case Call.Update update -> throw new IllegalArgumentException("an update needs a session");
@@ -131,6 +144,12 @@ final class RemoteRoute implements Route {
     }
 
     private Attempt send(List<byte[]> words) {
+        if (!connection.canActFor(caller)) {
+            return WITHOUT_KEY;
+        }
+        if (connection.actFor(caller)) {
+            sent++;
+        }
         connection.send(words);
         sent++;
         return new RemoteAttempt(sent);
@@ -165,7 +184,7 @@ final class RemoteRoute implements Route {
         return switch (failure.code()) {
             case ERR, STALE, SEQUENCE, SESSIONEXPIRED, NOPROTO, EXECABORT -> new Result.Answered(reply);
             case NOTLEADER, OVERLOADED, UNAVAILABLE -> new Result.Refused(failure, true);
-            case TOOLARGE, DISKFULL, OOM -> new Result.Refused(failure, false);
+            case TOOLARGE, DISKFULL, OOM, NOAUTH, NOPERM, WRONGPASS -> new Result.Refused(failure, false);
             case UNKNOWN -> new Result.Lost(failure.message());
         };
     }

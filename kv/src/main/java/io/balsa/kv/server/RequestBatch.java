@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.ProtocolException;
 import io.balsa.kv.resp.Request;
@@ -13,6 +14,7 @@ import io.balsa.kv.resp.Request.Control;
 import io.balsa.kv.resp.RequestParser;
 import io.balsa.kv.resp.RequestReader;
 import io.balsa.kv.resp.RespWriter;
+import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Decimal;
 import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.Limits;
@@ -35,6 +37,7 @@ final class RequestBatch {
     private final SocketLoop loop;
     private final RespServer.Shared shared;
     private final Conversation conversation;
+    private final Permissions permissions;
     private final RespWriter writer;
     private final RequestReader requests;
     private final List<RequestReader.RawRequest> held = new ArrayList<>();
@@ -56,11 +59,12 @@ final class RequestBatch {
     private boolean collectedAll;
 
     RequestBatch(ClientSocket socket, SocketLoop loop, RespServer.Shared shared, Conversation conversation,
-                 RespWriter writer) {
+                 Permissions permissions, RespWriter writer) {
         this.socket = socket;
         this.loop = loop;
         this.shared = shared;
         this.conversation = conversation;
+        this.permissions = permissions;
         this.writer = writer;
         this.requests = new RequestReader(shared.budget());
     }
@@ -112,12 +116,15 @@ final class RequestBatch {
         boolean more = true;
         collectedAll = false;
         conversation.reads().beginBatch();
+        final boolean isStranger = permissions.isStranger(shared.machine().users());
+        requests.restrict(isStranger);
         while (more && slots.size() < MOST_REQUESTS && bytes < batchBytes) {
             final RequestReader.RawRequest raw = next();
             if (broken != null) {
                 more = false; // everything before it is answered first
             } else if (raw != null) {
-                final Request request = RequestParser.parse(raw);
+                final Request request =
+                    permissions.admit(shared.machine().users(), RequestParser.parse(raw), raw.words());
                 if (!conversation.reads().admit(request)) {
                     deferred = raw;
                     break;
@@ -129,6 +136,7 @@ final class RequestBatch {
                 lastWrite = call != null && !(call instanceof Call.Look) ? slots.size() - 1 : lastWrite;
             } else if (readable) {
                 read();
+                bytes += isStranger ? batchBytes / 2 : 0; // endless blank lines must not keep the loop
             } else {
                 collectedAll = true;
                 more = false;
@@ -173,6 +181,10 @@ final class RequestBatch {
         }
         if (answer.isPresent()) {
             slots.add(Slot.answered(answer.get()));
+            if (request instanceof Request.OfConnection.Reset) {
+                permissions.logIn(Caller.ANONYMOUS);
+                return false; // a batch has one caller
+            }
             return true;
         }
         return accept(request);
@@ -201,6 +213,15 @@ final class RequestBatch {
                 return false;
             }
             case Request.OfGroup asked -> {
+                last = asked;
+                return false;
+            }
+            case AccessRequest.ActAs(Caller client) -> {
+                permissions.actAs(client);
+                slots.add(Slot.answered(KvReply.Ok.OK));
+                return false;
+            }
+            case AccessRequest asked -> {
                 last = asked;
                 return false;
             }
@@ -234,6 +255,7 @@ final class RequestBatch {
             }
             case DIRECT -> {
                 becomesDirect = true;
+                permissions.direct();
                 slots.add(Slot.answered(KvReply.Ok.OK));
             }
             case QUIT -> {
@@ -284,6 +306,7 @@ final class RequestBatch {
         unanswered.clear();
         ages.clear();
         last = null;
+        permissions.answered();
         releaseHeld();
     }
 

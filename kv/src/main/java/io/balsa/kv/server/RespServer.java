@@ -7,10 +7,10 @@ import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +20,8 @@ import java.util.stream.IntStream;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.store.KvStateMachine;
+import io.balsa.kv.store.Users;
+import io.balsa.raft.Outcome;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 
@@ -34,6 +36,7 @@ public final class RespServer implements AutoCloseable {
     private static final long IDLE_LOOK_NS = ClientSnapshots.IDLE_NS / 12;
     private static final long FOLLOWERS_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long FIRST_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long USERS_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int LARGEST_BATCH = 1 << 20;
     private static final int SMALLEST_BATCH = 16 << 10;
     private static final byte[] FULL = "-ERR too many connections at this node; close some or ask another node\r\n"
@@ -54,30 +57,35 @@ public final class RespServer implements AutoCloseable {
     /** What all connections of a node use. */
     record Shared(Replica replica, KvStateMachine machine, Router router, SessionPool sessions, ScanCursors cursors,
                   ReadBudget budget, ClientSnapshots snapshots, long requestDeadlineNs, AtomicLong connections,
-                  WebPages webPages, IntSupplier batchBytes) {
+                  WebPages webPages, IntSupplier batchBytes, NodeAccess access) {
     }
 
     private final ServerSocket serverSocket;
     private final Settings settings;
     private final Shared shared;
     private final Upstreams upstreams;
-    private final Set<ClientSocket> open = ConcurrentHashMap.newKeySet();
+    private final OpenConnections open;
+    private final CompletableFuture<Users> confirmedUsers = new CompletableFuture<>();
     private final List<SocketLoop> loops;
     private final Thread acceptor;
     private final Thread idleLook;
     private final Thread followersLook;
     private volatile boolean closed;
 
-    private RespServer(ServerSocket serverSocket, Replica replica, KvStateMachine machine, Settings settings) {
+    private RespServer(ServerSocket serverSocket, Replica replica, KvStateMachine machine, Settings settings,
+                       Protection protection) {
         this.serverSocket = serverSocket;
         this.settings = settings;
-        this.upstreams = new Upstreams(settings.readBudget);
-        this.shared = new Shared(replica, machine, new Router(replica, machine, upstreams),
+        this.upstreams = new Upstreams(settings.readBudget, protection.connector());
+        this.open = new OpenConnections(settings.maxConnections);
+        final Router router = new Router(replica, machine, upstreams);
+        router.usersAreConfirmed(!protection.startsBehind());
+        this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
             new ReadBudget(settings.readBudget), new ClientSnapshots(System::nanoTime),
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
-            this::batchBytes);
+            this::batchBytes, NodeAccess.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()));
         this.loops =
             IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
                 .mapToObj(i -> new SocketLoop("resp-" + i, replica)).toList();
@@ -123,12 +131,40 @@ public final class RespServer implements AutoCloseable {
     }
 
     public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings) {
-        final RespServer server = new RespServer(bound, replica, machine, settings);
+        return start(bound, replica, machine, settings, Protection.NONE);
+    }
+
+    public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings,
+                                   Protection protection) {
+        final RespServer server = new RespServer(bound, replica, machine, settings, protection);
         server.loops.forEach(SocketLoop::start);
         server.acceptor.start();
         server.idleLook.start();
         server.followersLook.start();
+        Thread.ofVirtual().name("resp-users").start(server::confirmUsers);
         return server;
+    }
+
+    /** Completes with the users when this node has first caught up with a leader's. */
+    public CompletableFuture<Users> confirmedUsers() {
+        return confirmedUsers;
+    }
+
+    /** Asks early, so that this node can decide alone when it loses its leader later. */
+    private void confirmUsers() {
+        long pauseNs = USERS_LOOK_NS;
+        while (!closed && !shared.router.usersAreConfirmed()) {
+            final boolean hasLeader = shared.replica.status().leaderId() != Outcome.Rejected.NO_LEADER;
+            if (!hasLeader) {
+                LockSupport.parkNanos(USERS_LOOK_NS);
+            } else if (!shared.access.users().refresh()) {
+                LockSupport.parkNanos(pauseNs);
+                pauseNs = Math.min(4 * pauseNs, FOLLOWERS_LOOK_NS);
+            }
+        }
+        if (!closed) {
+            confirmedUsers.complete(shared.machine.users());
+        }
     }
 
     public int port() {
@@ -143,14 +179,17 @@ public final class RespServer implements AutoCloseable {
 
     /** From outside their connections: one that neither asks nor reads is held up in what it is being sent. */
     private void closeIdle() {
+        final long loginTimeNs = shared.access.protection().costs().loginTime().toNanos();
         while (!closed) {
-            LockSupport.parkNanos(IDLE_LOOK_NS);
+            LockSupport.parkNanos(Math.min(IDLE_LOOK_NS, loginTimeNs / 2));
+            open.closeStrangers(System.nanoTime(), loginTimeNs);
             shared.snapshots.closeIdle();
         }
     }
 
     private void lookAtFollowers() {
-        final FollowerHeaps heaps = new FollowerHeaps(shared.replica, shared.router.gate());
+        final FollowerHeaps heaps =
+            new FollowerHeaps(shared.replica, shared.router.gate(), shared.access.protection().connector());
         boolean known = false;
         while (!closed) {
             LockSupport.parkNanos(known ? FOLLOWERS_LOOK_NS : FIRST_LOOK_NS);
@@ -163,10 +202,11 @@ public final class RespServer implements AutoCloseable {
         while (!closed) {
             try {
                 final Socket socket = serverSocket.accept();
-                if (open.size() >= settings.maxConnections) {
+                final Origin origin = Origin.of(socket.getInetAddress(), socket.getLocalAddress());
+                if (!open.makeRoom(origin)) {
                     refuse(socket);
                 } else {
-                    serve(socket.getChannel(), loops.get(next++ % loops.size()));
+                    serve(socket.getChannel(), origin, loops.get(next++ % loops.size()));
                 }
             } catch (IOException e) {
                 // Closed, or out of file descriptors: the latter passes when connections end.
@@ -175,13 +215,13 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    private void serve(SocketChannel channel, SocketLoop loop) throws IOException {
+    private void serve(SocketChannel channel, Origin origin, SocketLoop loop) throws IOException {
         final ClientSocket socket = new ClientSocket(channel, loop);
-        open.add(socket);
+        final ClientConnection connection = new ClientConnection(socket, origin, loop, shared, open::ended);
+        open.add(connection, System.nanoTime());
         if (closed) { // close() may have gone through the open ones just before this one was among them
             socket.close();
         }
-        final ClientConnection connection = new ClientConnection(socket, loop, shared, () -> open.remove(socket));
         loop.execute(connection::start);
     }
 
@@ -201,13 +241,7 @@ public final class RespServer implements AutoCloseable {
         LockSupport.unpark(followersLook);
         release(serverSocket);
         loops.forEach(SocketLoop::close);
-        for (final ClientSocket socket : open) {
-            try {
-                socket.close();
-            } catch (IOException e) {
-                // likewise
-            }
-        }
+        open.closeAll();
         upstreams.close();
     }
 }

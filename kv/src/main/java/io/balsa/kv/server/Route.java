@@ -1,6 +1,7 @@
 package io.balsa.kv.server;
 
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Outcome;
@@ -10,6 +11,9 @@ import io.balsa.raft.Outcome;
  * order. Not for several threads.
  */
 interface Route extends AutoCloseable {
+    /** Sets for whom the calls are executed, while none is under way. */
+    void actFor(Caller caller);
+
     /** Hands over an operation; it will not overtake what was submitted before. */
     Attempt submit(long client, long sequence, long acknowledged, Command command);
 

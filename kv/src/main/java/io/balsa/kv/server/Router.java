@@ -25,6 +25,7 @@ final class Router {
     private final Upstreams upstreams;
     private final GrowthGate gate;
     private volatile Seen seen;
+    private volatile boolean usersAreConfirmed = true;
 
     Router(Replica replica, KvStateMachine machine, Upstreams upstreams) {
         this.replica = replica;
@@ -38,14 +39,23 @@ final class Router {
         return gate;
     }
 
+    /** Tells whether this node has had the leader's users at some time since its start. */
+    boolean usersAreConfirmed() {
+        return usersAreConfirmed;
+    }
+
+    void usersAreConfirmed(boolean are) {
+        usersAreConfirmed = are;
+    }
+
     /** The replica in this process, whether it leads or not. */
     Route local(ConnectionReads reads) {
-        return new LocalRoute(replica, machine, gate, null, reads);
+        return new LocalRoute(replica, machine, gate, null, reads, this::usersAreConfirmed);
     }
 
     /** Likewise, for a thread that must not wait. */
     Route local(ConnectionReads reads, SharedReads shared) {
-        return new LocalRoute(replica, machine, gate, shared, reads);
+        return new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed);
     }
 
     /** Whether the replica in this process serves such a batch, as far as this is known without asking it. */

@@ -1,6 +1,7 @@
 package io.balsa.kv.server;
 
 import java.util.ArrayDeque;
+import java.util.Iterator;
 
 /** The sessions of this node that no connection uses now, every number of theirs answered. For any thread. */
 final class SessionPool {
@@ -11,9 +12,17 @@ final class SessionPool {
         this.capacity = capacity;
     }
 
-    /** The one used last, the least likely to have expired; or null. */
-    synchronized NodeSession take() {
-        return idle.poll();
+    /** A user's session that was used last, the least likely to have expired; or null. */
+    synchronized NodeSession take(long owner) {
+        final Iterator<NodeSession> sessions = idle.iterator();
+        while (sessions.hasNext()) {
+            final NodeSession session = sessions.next();
+            if (session.owner == owner) {
+                sessions.remove();
+                return session;
+            }
+        }
+        return null;
     }
 
     /** One of them, the last used when it was taken, has expired: those used before it have as well. */
@@ -22,8 +31,9 @@ final class SessionPool {
     }
 
     synchronized void giveBack(NodeSession session) {
-        if (idle.size() < capacity) {
-            idle.push(session);
+        idle.push(session);
+        if (idle.size() > capacity) {
+            idle.removeLast();
         }
     }
 }

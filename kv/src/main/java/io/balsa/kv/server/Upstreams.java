@@ -5,6 +5,8 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 
@@ -14,10 +16,13 @@ final class Upstreams implements AutoCloseable {
 
     private final Map<HostPort, ArrayDeque<RespConnection>> idle = new HashMap<>();
     private final ForwardedReplies replies;
+    private final Connector connector;
+    private final RareWarning denials = new RareWarning();
     private boolean closed;
 
-    /** @param replyBytes for long answers on their way through this node */
-    Upstreams(long replyBytes) {
+    /** Keeps {@code replyBytes} for long answers on their way through this node. */
+    Upstreams(long replyBytes, Connector connector) {
+        this.connector = connector;
         replies = new ForwardedReplies(replyBytes);
     }
 
@@ -33,7 +38,12 @@ final class Upstreams implements AutoCloseable {
                 return free.pop();
             }
         }
-        return RespConnection.open(address, deadlineNs);
+        try {
+            return connector.open(address, deadlineNs);
+        } catch (DeniedException e) {
+            denials.log(System.nanoTime(), "requests cannot be passed on to " + address + ": " + e.getMessage());
+            throw e;
+        }
     }
 
     /** Takes back a connection that has no reply outstanding. */

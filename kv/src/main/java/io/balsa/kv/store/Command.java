@@ -49,6 +49,10 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     }
 
     public boolean isRead() {
+        return isRead(op);
+    }
+
+    static boolean isRead(OpCode op) {
         return switch (op) {
             case GET, EXISTS, STRLEN, MGET -> true;
             case SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL -> false;

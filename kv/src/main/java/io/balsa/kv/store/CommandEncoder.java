@@ -1,5 +1,7 @@
 package io.balsa.kv.store;
 
+import io.balsa.kv.wire.AsUserEncoder;
+import io.balsa.kv.wire.ChangeUsersEncoder;
 import io.balsa.kv.wire.CloseSessionEncoder;
 import io.balsa.kv.wire.ExecuteEncoder;
 import io.balsa.kv.wire.MessageHeaderEncoder;
@@ -17,6 +19,8 @@ public final class CommandEncoder {
     private final OpenSessionEncoder open = new OpenSessionEncoder();
     private final CloseSessionEncoder close = new CloseSessionEncoder();
     private final ExecuteEncoder execute = new ExecuteEncoder();
+    private final AsUserEncoder asUser = new AsUserEncoder();
+    private Caller caller = Caller.ANONYMOUS;
     private MutableDirectBuffer buffer = new ExpandableArrayBuffer(INITIAL_BYTES);
 
     /** Holds the command encoded last, from 0, until the next one. */
@@ -24,16 +28,33 @@ public final class CommandEncoder {
         return buffer;
     }
 
+    /** Sets for whom the next commands are executed. */
+    public void actFor(Caller next) {
+        caller = next;
+    }
+
+    /** Names the caller, and returns where the command begins. */
+    private int begin() {
+        return caller.isAnonymous() ? 0
+            : asUser.wrapAndApplyHeader(buffer, 0, header).user(caller.user()).password(caller.password()).limit();
+    }
+
+    /** Encodes a change of users, and returns its length. */
+    public int change(UsersChange change) {
+        final byte[] bytes = change.bytes();
+        return new ChangeUsersEncoder().wrapAndApplyHeader(buffer, 0, header).putChange(bytes, 0, bytes.length).limit();
+    }
+
     /** Encodes the opening of a session. @return its length */
     public int open() {
-        open.wrapAndApplyHeader(buffer, 0, header);
-        return header.encodedLength() + open.encodedLength();
+        open.wrapAndApplyHeader(buffer, begin(), header);
+        return open.limit();
     }
 
     /** Encodes the closing of a session. @return its length */
     public int close(long client) {
-        close.wrapAndApplyHeader(buffer, 0, header).client(client);
-        return header.encodedLength() + close.encodedLength();
+        close.wrapAndApplyHeader(buffer, begin(), header).client(client);
+        return close.limit();
     }
 
     /** Encodes an operation under a session. @return its length */
@@ -42,7 +63,7 @@ public final class CommandEncoder {
             // One large value must not cost its connection that much memory for good.
             buffer = new ExpandableArrayBuffer(INITIAL_BYTES);
         }
-        execute.wrapAndApplyHeader(buffer, 0, header)
+        execute.wrapAndApplyHeader(buffer, begin(), header)
             .client(client)
             .sequence(sequence)
             .acknowledged(acknowledged)
@@ -52,6 +73,6 @@ public final class CommandEncoder {
         for (final byte[] argument : command.arguments()) {
             arguments.next().putBytes(argument, 0, argument.length);
         }
-        return header.encodedLength() + execute.encodedLength();
+        return execute.limit();
     }
 }

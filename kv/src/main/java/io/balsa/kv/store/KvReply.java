@@ -80,6 +80,9 @@ public sealed interface KvReply {
 
         /** Returns what a node sent with these words. */
         public static Failure read(Code code, String message) {
+            if (code == Code.ERR && message.startsWith("Protocol error: unauthenticated")) {
+                return new Failure(Code.NOAUTH, "Authentication required."); // ERR would mean that it was executed
+            }
             return code == Code.DISKFULL && message.startsWith(OOM_MARK)
                 ? new Failure(Code.OOM, message.substring(OOM_MARK.length())) : new Failure(code, message);
         }
@@ -112,6 +115,12 @@ public sealed interface KvReply {
         /** HELLO with a protocol version other than 2. */
         NOPROTO,
         /** A transaction ends, and none of it was executed. */
-        EXECABORT
+        EXECABORT,
+        /** The client has not authenticated, or its user or password is gone. Not executed. */
+        NOAUTH,
+        /** The user lacks the right. Not executed. */
+        NOPERM,
+        /** A login failed. */
+        WRONGPASS
     }
 }

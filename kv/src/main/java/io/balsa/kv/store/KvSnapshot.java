@@ -32,22 +32,31 @@ import io.balsa.raft.spi.StateMachine;
  *   every number, these and lengths included, is of 1 to 10 bytes with 7 bits each, the lowest first; all but the last
  *   have their highest bit set
  * </pre>
- * What follows from this is left out: digests and sums are made anew. So are the bounds of {@link Sessions}, which are
- * the same on every node.
+ * That is format 1. Once the users were changed it is format 2, which has the users ({@link UsersFormat}) before the
+ * sessions, and in each session its owner after the client.
+ *
+ * <p>What follows from this is left out: digests and sums are made anew. So are the bounds of {@link Sessions}, which
+ * are the same on every node.
  */
-public record KvSnapshot(Sessions.Frozen sessions, KvView view) implements StateMachine.View {
+public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users) implements StateMachine.View {
     private static final byte[] MAGIC = {'B', 'K', 'V'};
     private static final int FORMAT = 1;
+    private static final int FORMAT_WITH_USERS = 2;
 
     /** A state that was read. */
-    record Restored(Sessions sessions, KvView view) {
+    record Restored(Sessions sessions, KvView view, Users users) {
     }
 
     @Override
     public void writeTo(OutputStream stream) throws IOException {
         final SnapshotOutput out = new SnapshotOutput(stream);
         out.raw(MAGIC);
-        out.number(FORMAT);
+        if (users.isInitial()) {
+            out.number(FORMAT);
+        } else {
+            out.number(FORMAT_WITH_USERS);
+            UsersFormat.write(users, out);
+        }
         final List<Session> ordered = sessions.inOrderOfUse();
         out.number(ordered.size());
         for (final Session session : ordered) {
@@ -60,8 +69,11 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view) implements State
         }
     }
 
-    private static void write(Session session, SnapshotOutput out) throws IOException {
+    private void write(Session session, SnapshotOutput out) throws IOException {
         out.number(session.client);
+        if (!users.isInitial()) {
+            out.number(session.owner);
+        }
         out.number(session.lastSequence());
         out.number(session.lastSequence() + 1 - session.firstKept());
         for (long sequence = session.firstKept(); sequence <= session.lastSequence(); sequence++) {
@@ -81,43 +93,50 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view) implements State
     static Restored read(InputStream stream, Sessions.Bounds bounds, ObjLongConsumer<Sessions> onGrowth)
         throws IOException {
         final SnapshotInput in = new SnapshotInput(stream);
-        final Sessions sessions = readSessions(in, bounds);
+        final Users users = readUsers(in);
+        final Sessions sessions = readSessions(in, bounds, users);
         final SnapshotPairs pairs = new SnapshotPairs(in, in.count("pairs", Integer.MAX_VALUE),
             bytes -> onGrowth.accept(sessions, bytes));
         final KvView view = pairs.read();
         in.requireEnd();
-        return new Restored(sessions, view);
+        return new Restored(sessions, view, users);
     }
 
     /** Reads to the end of {@code stream} as {@link #read} does, and keeps no pair. */
     public static Counts count(InputStream stream, Sessions.Bounds bounds) throws IOException {
         final SnapshotInput in = new SnapshotInput(stream);
-        final Sessions sessions = readSessions(in, bounds);
+        final Users users = readUsers(in);
+        final Sessions sessions = readSessions(in, bounds, users);
         final int keys = in.count("pairs", Integer.MAX_VALUE);
         final long digest = new SnapshotPairs(in, keys, bytes -> {}).skim();
         in.requireEnd();
-        return new Counts(sessions.size(), keys, KvStateMachine.stateHash(digest, sessions.digest()));
+        return new Counts(sessions.size(), keys, KvStateMachine.stateHash(digest, sessions.digest(), users));
     }
 
-    private static Sessions readSessions(SnapshotInput in, Sessions.Bounds bounds) throws IOException {
+    private static Users readUsers(SnapshotInput in) throws IOException {
         in.requireRaw(MAGIC);
         final long format = in.number();
-        if (format != FORMAT) {
+        if (format != FORMAT && format != FORMAT_WITH_USERS) {
             throw new MalformedStateException("the snapshot is in format " + format
-                + ", this version reads format " + FORMAT
+                + ", this version reads formats up to " + FORMAT_WITH_USERS
                 + "; upgrade this node");
         }
+        return format == FORMAT ? Users.INITIAL : UsersFormat.read(in);
+    }
+
+    private static Sessions readSessions(SnapshotInput in, Sessions.Bounds bounds, Users users) throws IOException {
         final Sessions sessions = new Sessions(bounds);
         final int count = in.count("sessions", bounds.sessions());
         for (int i = 0; i < count; i++) {
             final long client = in.number();
+            final long owner = users.isInitial() ? 0 : in.number();
             final long lastSequence = in.number();
             final List<KvReply> kept = replies(in, bounds);
             if (kept.size() > lastSequence) {
                 throw in.damaged("session " + client + " keeps " + kept.size() + " replies, but executed "
                     + lastSequence + " commands");
             }
-            sessions.restore(client, lastSequence, kept);
+            sessions.restore(client, owner, lastSequence, kept);
         }
         return sessions;
     }

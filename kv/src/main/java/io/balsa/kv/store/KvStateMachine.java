@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.kv.wire.AsUserDecoder;
+import io.balsa.kv.wire.ChangeUsersDecoder;
 import io.balsa.kv.wire.CloseSessionDecoder;
 import io.balsa.kv.wire.ExecuteDecoder;
 import io.balsa.kv.wire.MessageHeaderDecoder;
@@ -16,6 +18,7 @@ import io.balsa.kv.wire.OpCode;
 import io.balsa.kv.wire.OpenSessionDecoder;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The replicated key/value store: an ordered map from bytes to bytes, changed by the commands of kv.xml, each executed
@@ -29,11 +32,13 @@ public final class KvStateMachine implements StateMachine<KvReply> {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final CloseSessionDecoder close = new CloseSessionDecoder();
     private final ExecuteDecoder execute = new ExecuteDecoder();
+    private final AsUserDecoder asUser = new AsUserDecoder();
     private final Sessions.Bounds bounds;
     private final HeapShare share;
     private final AtomicLong stateBytes = new AtomicLong();
     Sessions sessions;
     private volatile KvView view = KvView.EMPTY;
+    private volatile Users users = Users.INITIAL;
     private volatile int sessionCount;
     /** The engine holds it for as long as it needs it. */
     private volatile WeakReference<SnapshotUnderWay> snapshot = new WeakReference<>(null);
@@ -68,6 +73,11 @@ public final class KvStateMachine implements StateMachine<KvReply> {
         return view;
     }
 
+    /** Returns the users; taken after a {@link #view}, they are at least as new as that. Any thread. */
+    public Users users() {
+        return users;
+    }
+
     /** How many sessions are known after the last command applied. */
     public int sessionCount() {
         return sessionCount;
@@ -75,7 +85,7 @@ public final class KvStateMachine implements StateMachine<KvReply> {
 
     @Override
     public KvReply apply(long index, long term, DirectBuffer command, int offset, int length) {
-        final KvReply reply = execute(index, command, offset);
+        final KvReply reply = execute(index, command, offset, Caller.ANONYMOUS);
         count();
         return reply;
     }
@@ -99,33 +109,56 @@ public final class KvStateMachine implements StateMachine<KvReply> {
         stateBytes.lazySet(pairs + sessions.heapBytes());
     }
 
-    private KvReply execute(long index, DirectBuffer command, int offset) {
+    private KvReply execute(long index, DirectBuffer command, int offset, Caller caller) {
         header.wrap(command, offset);
         return switch (header.templateId()) {
-            case ExecuteDecoder.TEMPLATE_ID -> applyExecute(command, offset);
-            case OpenSessionDecoder.TEMPLATE_ID -> counted(sessions.open(index));
-            case CloseSessionDecoder.TEMPLATE_ID ->
-                counted(sessions.close(close.wrapAndApplyHeader(command, offset, header).client()));
+            case ExecuteDecoder.TEMPLATE_ID -> applyExecute(command, offset, caller);
+            case OpenSessionDecoder.TEMPLATE_ID -> users.allowsSessions(caller)
+                ? counted(sessions.open(index, caller.owner())) : users.refusal(caller, Right.WRITE, "BALSA.OPEN");
+            case CloseSessionDecoder.TEMPLATE_ID -> users.allowsSessions(caller)
+                ? counted(sessions.close(close.wrapAndApplyHeader(command, offset, header).client(), caller.owner()))
+                : users.refusal(caller, Right.WRITE, "BALSA.CLOSE");
+            case AsUserDecoder.TEMPLATE_ID -> {
+                if (!caller.isAnonymous()) {
+                    throw new IllegalStateException("entry " + index + " names two callers; rebuild this node");
+                }
+                asUser.wrapAndApplyHeader(command, offset, header);
+                yield execute(index, command, asUser.limit(), new Caller(asUser.user(), asUser.password()));
+            }
+            case ChangeUsersDecoder.TEMPLATE_ID -> changeUsers(command, offset);
             default -> throw new IllegalStateException("entry " + index + " holds a command of kind "
                 + header.templateId() + ", which this version does not know; upgrade this node");
         };
     }
 
+    /** Answers 1 where the users are as the change wants them, by this copy of it or an earlier one; else 0. */
+    private KvReply changeUsers(DirectBuffer command, int offset) {
+        final UnsafeBuffer encoded = new UnsafeBuffer();
+        new ChangeUsersDecoder().wrapAndApplyHeader(command, offset, header).wrapChange(encoded);
+        final byte[] bytes = new byte[encoded.capacity()];
+        encoded.getBytes(0, bytes);
+        final UsersChange change = UsersChange.of(bytes);
+        final Users after = users.after(change);
+        users = after;
+        return after.version() == change.version() + 1 && after.reflects(change) ? KvReply.Int.ONE : KvReply.Int.ZERO;
+    }
+
     /** Kept up to date by every command, whose cost it shares: what a command touches is digested, nothing else. */
     @Override
     public long stateHash() {
-        return stateHash(view.digest(), sessions.digest());
+        return stateHash(view.digest(), sessions.digest(), users);
     }
 
-    static long stateHash(long pairs, long sessions) {
-        final long digest = Digest.of(pairs, sessions);
+    static long stateHash(long pairs, long sessions, Users users) {
+        final long data = Digest.of(pairs, sessions);
+        final long digest = users.isInitial() ? data : Digest.of(data, users.digest());
         return digest == NO_HASH ? 1 : digest;
     }
 
     /** O(1): the pairs are a persistent map, and the sessions are copied as they change. */
     @Override
     public Optional<View> freeze() {
-        final SnapshotUnderWay written = new SnapshotUnderWay(new KvSnapshot(sessions.freeze(), view));
+        final SnapshotUnderWay written = new SnapshotUnderWay(new KvSnapshot(sessions.freeze(), view, users));
         snapshot = new WeakReference<>(written);
         return Optional.of(written);
     }
@@ -138,6 +171,7 @@ public final class KvStateMachine implements StateMachine<KvReply> {
     public void restore(InputStream state) throws IOException {
         final KvSnapshot.Restored restored = KvSnapshot.read(state, bounds, this::makeRoomFor);
         sessions = restored.sessions();
+        users = restored.users();
         view = restored.view();
         sessionCount = sessions.size();
         count();
@@ -161,9 +195,14 @@ public final class KvStateMachine implements StateMachine<KvReply> {
         return reply;
     }
 
-    private KvReply applyExecute(DirectBuffer buffer, int offset) {
+    private KvReply applyExecute(DirectBuffer buffer, int offset, Caller caller) {
         execute.wrapAndApplyHeader(buffer, offset, header);
-        final KvReply earlier = sessions.admit(execute.client(), execute.sequence(), execute.acknowledged());
+        final Right needed = Right.of(execute.op());
+        if (!users.allows(caller, needed)) {
+            return users.refusal(caller, needed, execute.op().name());
+        }
+        final KvReply earlier =
+            sessions.admit(execute.client(), caller.owner(), execute.sequence(), execute.acknowledged());
         if (earlier != null) {
             return earlier;
         }

@@ -9,6 +9,8 @@ final class Session {
     private static final int SLOT_BYTES = 24;
 
     final long client;
+    /** The user that opened it, see {@link Caller#owner}. */
+    final long owner;
     /** How often the table had been frozen when this object was made. Frozen since, it belongs to a view as well. */
     final long freezes;
     /** Neighbours in the order of last use; they change under a view too, which goes by {@link #lastUse}. */
@@ -25,9 +27,10 @@ final class Session {
     private long firstKept;
     private long keptBytes;
 
-    /** @param lastSequence executed before, all of whose replies are gone; 0 for a new session */
-    Session(long client, long lastSequence, long freezes) {
+    /** Makes a session that has executed up to {@code lastSequence}, 0 if it is new, and keeps no reply. */
+    Session(long client, long owner, long lastSequence, long freezes) {
         this.client = client;
+        this.owner = owner;
         this.freezes = freezes;
         this.lastSequence = lastSequence;
         this.firstKept = lastSequence + 1;
@@ -38,6 +41,7 @@ final class Session {
     /** The same session in an object that no view knows of. The digests go over to it: views do not look at them. */
     Session(Session frozen, long freezes) {
         this.client = frozen.client;
+        this.owner = frozen.owner;
         this.freezes = freezes;
         this.older = frozen.older;
         this.newer = frozen.newer;
@@ -64,7 +68,8 @@ final class Session {
     }
 
     long digest() {
-        return Digest.of(Digest.of(client, lastSequence), Digest.of(firstKept, keptDigest));
+        final long digest = Digest.of(Digest.of(client, lastSequence), Digest.of(firstKept, keptDigest));
+        return owner == 0 ? digest : Digest.of(digest, owner);
     }
 
     /** The reply of an executed sequence number, or null when it is no longer kept. */

@@ -39,7 +39,7 @@ public final class Sessions {
     private long freezes;
     private long uses;
     /** A ring through all sessions in the order of last use: {@code ends.newer} is the oldest. */
-    final Session ends = new Session(0, 0, 0);
+    final Session ends = new Session(0, 0, 0, 0);
     /** Where to look for replies to drop: no older session keeps any. */
     private Session oldestKeeping = ends;
     private long totalReplyBytes;
@@ -72,17 +72,17 @@ public final class Sessions {
      *
      * @param index of the log entry, which is the new client's id: no id is ever used twice
      */
-    KvReply open(long index) {
+    KvReply open(long index, long owner) {
         if (byClient.size() == bounds.sessions) {
             remove(ends.newer);
         }
-        add(new Session(index, 0, freezes));
+        add(new Session(index, owner, 0, freezes));
         return new KvReply.Int(index);
     }
 
     /** Takes in a session that another table had, as the one used last. */
-    void restore(long client, long lastSequence, List<KvReply> kept) {
-        final Session session = new Session(client, lastSequence - kept.size(), freezes);
+    void restore(long client, long owner, long lastSequence, List<KvReply> kept) {
+        final Session session = new Session(client, owner, lastSequence - kept.size(), freezes);
         for (final KvReply reply : kept) {
             session.executed(reply, Integer.MAX_VALUE, Long.MAX_VALUE); // the bounds were kept when it was executed
         }
@@ -106,9 +106,9 @@ public final class Sessions {
     }
 
     /** Forgets a session. Answers 1 if it was known, else 0. */
-    KvReply close(long client) {
+    KvReply close(long client, long owner) {
         final Session session = byClient.get(client);
-        if (session == null) {
+        if (session == null || session.owner != owner) {
             return KvReply.Int.ZERO;
         }
         remove(session);
@@ -116,13 +116,13 @@ public final class Sessions {
     }
 
     /**
-     * Decides whether a command is to be executed now.
+     * Decides whether a command is to be executed now. Another user's session counts as unknown.
      *
      * @return null: execute it, then call {@link #executed}; else the answer: a kept reply, or why there is none
      */
-    KvReply admit(long client, long sequence, long acknowledged) {
+    KvReply admit(long client, long owner, long sequence, long acknowledged) {
         final Session known = byClient.get(client);
-        if (known == null) {
+        if (known == null || known.owner != owner) {
             return new KvReply.Failure(KvReply.Code.SESSIONEXPIRED, "session " + client
                 + " is not known, it expired or was closed; not executed this time");
         }

@@ -25,6 +25,9 @@ final class RequestsTest {
         "BALSA.MEMBER LIST", "BALSA.MEMBER ADD 3 10.0.0.4:9000", "BALSA.MEMBER ADD 3 10.0.0.4:9000 LEARNER",
         "BALSA.MEMBER REPLACE 2 3 10.0.0.4:9000", "BALSA.MEMBER REMOVE 3", "BALSA.MEMBER MOVE 3 10.0.0.4:9000",
         "BALSA.MEMBER CANCEL", "BALSA.MEMBER UPGRADE", "BALSA.LEADER MOVE", "BALSA.LEADER MOVE 3",
+        "AUTH password", "AUTH user password", "HELLO 2 AUTH user password SETNAME name", "ACL SETUSER user on",
+        "ACL DELUSER user user", "ACL GETUSER user", "ACL LIST", "ACL USERS", "ACL WHOAMI", "ACL CAT", "ACL GENPASS",
+        "BALSA.KEY", "BALSA.KEY proof", "BALSA.AS 1 -5", "BALSA.USERS",
     })
     void staysValid(String line) {
         final List<byte[]> words =

@@ -26,6 +26,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
@@ -60,6 +61,7 @@ public final class FakeCluster implements AutoCloseable {
 
     public final List<KvStateMachine> machines = new ArrayList<>();
     public final Queue<Fate> fates = new ConcurrentLinkedQueue<>();
+    volatile int level = 1;
     final AtomicInteger offered = new AtomicInteger();
     private final AtomicReferenceArray<String> advertised;
     private final ExecutorService loop =
@@ -135,6 +137,9 @@ public final class FakeCluster implements AutoCloseable {
 
             @Override
             public int offerRead(ReadCompletion completion) {
+                if (loop.isShutdown()) {
+                    return RaftNode.STOPPED;
+                }
                 loop.execute(() -> {
                     pass();
                     if (leader == id) {
@@ -237,7 +242,7 @@ public final class FakeCluster implements AutoCloseable {
         return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, 7, leader, applied, applied, applied,
             applied, true, 0xBA15AL, Durability.FORCED, Optional.empty(), 1, Collections.unmodifiableList(peers), 0, 0,
             RaftStatus.Snapshots.NONE, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(),
-            Optional.empty());
+            Optional.empty(), new Membership.Entry(0, new Membership(level, List.of())), false);
     }
 
     private static DirectBuffer copy(DirectBuffer buffer, int offset, int length) {

@@ -12,6 +12,7 @@ import java.util.List;
 
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +116,7 @@ final class GrowthGateTest {
     void theLeaderHeedsTheSmallestHeapOfItsFollowers() {
         nodes.cluster.lead(1);
         final GrowthGate gate = new GrowthGate(nodes.cluster.machines.get(1));
-        final FollowerHeaps heaps = new FollowerHeaps(nodes.cluster.member(1), gate);
+        final FollowerHeaps heaps = new FollowerHeaps(nodes.cluster.member(1), gate, Connector.PLAIN);
         assertEquals(LARGE.growth(), gate.limit());
         heaps.ask();
         assertEquals(SMALL.growth(), gate.limit());

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.Connector;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.KvReply;
@@ -26,7 +27,7 @@ class PipelineTest {
     private static final int KEPT_REPLIES = 1;
 
     private final FakeCluster cluster = new FakeCluster(1, new Sessions.Bounds(8, KEPT_REPLIES, 1 << 20, 64 << 20));
-    private final Upstreams upstreams = new Upstreams(1 << 20);
+    private final Upstreams upstreams = new Upstreams(1 << 20, Connector.PLAIN);
     private final SessionPool sessions = new SessionPool(8);
     private final Pipeline pipeline = new Pipeline(new Router(cluster.member(0), cluster.machines.get(0), upstreams),
         sessions, Duration.ofSeconds(5).toNanos());
@@ -39,7 +40,7 @@ class PipelineTest {
 
     @Test
     void aSessionThatCountsOtherwiseIsGivenUpForAnother() throws IOException {
-        final NodeSession ahead = new NodeSession(open());
+        final NodeSession ahead = new NodeSession(open(), 0);
         ahead.assign(); // and nobody executed it
         sessions.giveBack(ahead);
         assertEquals(List.of(new KvReply.Int(1)), run(append("k", "a")));
@@ -50,7 +51,7 @@ class PipelineTest {
     @Test
     void whenTheSessionUsedLastHasExpiredTheOlderOnesAreNotTriedOneByOne() throws IOException {
         for (int i = 0; i < 5; i++) {
-            sessions.giveBack(new NodeSession(1_000 + i)); // never opened, as good as expired
+            sessions.giveBack(new NodeSession(1_000 + i, 0)); // never opened, as good as expired
         }
         assertEquals(List.of(new KvReply.Int(1)), run(append("k", "a")));
         assertEquals(3, cluster.applied(), "one that has expired, one opened, one append");

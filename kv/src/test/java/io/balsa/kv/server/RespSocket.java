@@ -19,7 +19,11 @@ public final class RespSocket implements AutoCloseable {
     private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
 
     public RespSocket(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    RespSocket(Socket connected) throws IOException {
+        socket = connected;
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(READ_TIMEOUT_MS);
         in = new BufferedInputStream(socket.getInputStream());

@@ -97,7 +97,7 @@ class SharedReadsTest {
 
     private Attempt read() {
         final KvStateMachine machine = cluster.machines.getFirst();
-        return new LocalRoute(replica, machine, new GrowthGate(machine), reads, new ConnectionReads())
+        return new LocalRoute(replica, machine, new GrowthGate(machine), reads, new ConnectionReads(), () -> true)
             .submit(new Call.Point(command(OpCode.GET, "k")));
     }
 

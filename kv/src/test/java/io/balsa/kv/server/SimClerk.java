@@ -133,7 +133,8 @@ public final class SimClerk {
                         // the same server, a little later
                     }
                     case UNAVAILABLE, UNKNOWN -> tryAnother();
-                    case ERR, TOOLARGE, STALE, SEQUENCE, SESSIONEXPIRED, DISKFULL, OOM, NOPROTO, EXECABORT ->
+                    case ERR, TOOLARGE, STALE, SEQUENCE, SESSIONEXPIRED, DISKFULL, OOM, NOPROTO, EXECABORT, NOAUTH,
+                        NOPERM, WRONGPASS ->
                         throw new Violation("a client that keeps to the rules is answered " + failure);
                 }
             } else {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.server.Route.Attempt;
 import io.balsa.kv.server.Route.Result;
@@ -242,6 +243,7 @@ public final class SimStore implements AutoCloseable {
                 case Request.Scan other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.OfSnapshots other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.OfGroup other -> throw new IllegalArgumentException("not for a replica: " + other);
+                case AccessRequest other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.Control other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.OfConnection other -> throw new IllegalArgumentException("not for a replica: " + other);
             };

@@ -117,15 +117,15 @@ class KvSnapshotTest {
         for (final KvReply.Code code : EnumSet.allOf(KvReply.Code.class)) {
             replies.add(new KvReply.Failure(code, "because of " + code));
         }
-        sessions.restore(Long.MAX_VALUE, 1_000_000, replies);
-        final byte[] state = written(new KvSnapshot(sessions.freeze(), KvView.EMPTY));
+        sessions.restore(Long.MAX_VALUE, 0, 1_000_000, replies);
+        final byte[] state = written(new KvSnapshot(sessions.freeze(), KvView.EMPTY, Users.INITIAL));
         final Sessions.Bounds bounds = Sessions.Bounds.DEFAULT;
         final Sessions restored =
             KvSnapshot.read(new ByteArrayInputStream(state), bounds, (table, bytes) -> {}).sessions();
         assertEquals(sessions.digest(), restored.digest());
         for (int i = 0; i < replies.size(); i++) {
             assertEquals(replies.get(i),
-                restored.admit(Long.MAX_VALUE, 1_000_000 - replies.size() + 1 + i, 0), "reply " + i);
+                restored.admit(Long.MAX_VALUE, 0, 1_000_000 - replies.size() + 1 + i, 0), "reply " + i);
         }
         assertEquals(sessions.freeze().inOrderOfUse().getFirst().keptBytes(),
             restored.freeze().inOrderOfUse().getFirst().keptBytes());
@@ -135,7 +135,7 @@ class KvSnapshotTest {
     void whatIsNoSnapshotOrOfANewerVersionIsRefusedByName() {
         final byte[] state = written(someStore());
         assertRefused("no snapshot of the key/value store: it begins with 1f8b08", changed(state, 0, 0x1F, 0x8B, 8));
-        assertRefused("is in format 2, this version reads format 1; upgrade", changed(state, 3, 2));
+        assertRefused("is in format 3, this version reads formats up to 2; upgrade", changed(state, 3, 3));
     }
 
     @Test

@@ -1,0 +1,101 @@
+package io.balsa.kv.cli;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.balsa.aeron.ClusterKey;
+import io.balsa.kv.Credentials;
+import io.balsa.kv.resp.SmallFiles;
+import io.balsa.kv.store.User;
+import picocli.CommandLine.Option;
+
+/** Finds how a command secures its connections and authenticates. No option takes a secret itself. */
+final class CredentialOptions {
+    private static final String PASSWORD = "BALSA_PASSWORD";
+
+    @Option(names = "--tls", description = "speak TLS; the other --tls options imply it")
+    private boolean tls;
+
+    @Option(names = "--tls-ca", paramLabel = "FILE",
+        description = "the authorities to trust (default: BALSA_TLS_CA, or those of the JDK)")
+    private String authorities;
+
+    @Option(names = "--tls-cert", paramLabel = "FILE", description = "a client certificate (default: BALSA_TLS_CERT)")
+    private String certificate;
+
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "its private key (default: BALSA_TLS_KEY)")
+    private String key;
+
+    @Option(names = "--user", paramLabel = "NAME", description = "the user (default: BALSA_USER, or 'default')")
+    private String user;
+
+    @Option(names = "--password-file", paramLabel = "FILE",
+        description = "holds the user's password (default: the password in " + PASSWORD + ")")
+    private Path passwordFile;
+
+    @Option(names = "--cluster-key-file", paramLabel = "FILE",
+        description = "authenticate with the cluster key, which gives all rights (default without a password: "
+            + ClusterKey.FILE_VARIABLE + " or " + ClusterKey.VARIABLE + ")")
+    private Path clusterKeyFile;
+
+    Credentials load(Map<String, String> environment) {
+        try {
+            return withLogin(secured(environment), environment);
+        } catch (final IllegalArgumentException e) {
+            throw new UsageException(e.getMessage());
+        }
+    }
+
+    private Credentials secured(Map<String, String> environment) {
+        final Optional<Path> own = either(certificate, environment.get("BALSA_TLS_CERT")).map(Path::of);
+        final Optional<Path> ownKey = either(key, environment.get("BALSA_TLS_KEY")).map(Path::of);
+        if (own.isPresent() != ownKey.isPresent()) {
+            throw new UsageException("--tls-cert and --tls-key belong together");
+        }
+        final Credentials trusting = either(authorities, environment.get("BALSA_TLS_CA")).map(Path::of)
+            .map(Credentials.NONE::withTls).orElseGet(() -> tls ? Credentials.NONE.withTls() : Credentials.NONE);
+        return own.isPresent() ? trusting.withCertificate(own.get(), ownKey.get()) : trusting;
+    }
+
+    private Credentials withLogin(Credentials credentials, Map<String, String> environment) {
+        if (clusterKeyFile != null) {
+            if (user != null || passwordFile != null) {
+                throw new UsageException("--cluster-key-file, or --user and --password-file: one of them");
+            }
+            return credentials.withClusterKey(ClusterKey.read(clusterKeyFile));
+        }
+        final Optional<String> name = either(user, environment.get("BALSA_USER"));
+        final Optional<String> password =
+            either(passwordFile == null ? null : password(passwordFile), environment.get(PASSWORD));
+        if (password.isPresent()) {
+            return credentials.withPassword(name.orElse(User.DEFAULT_NAME), password.get());
+        }
+        if (name.isPresent()) {
+            throw new UsageException("user " + name.get() + " needs a password; give --password-file or " + PASSWORD);
+        }
+        return ClusterKey.fromEnvironment(environment).map(credentials::withClusterKey).orElse(credentials);
+    }
+
+    /** Returns the one line of a file. */
+    static String password(Path file) {
+        if (!Files.exists(file)) { // the name is left out: it may be the password itself
+            throw new UsageException("the password file does not exist; give the name of a file, not the password");
+        }
+        try {
+            final List<String> lines = SmallFiles.readSecret(file).lines().toList();
+            if (lines.size() != 1 || lines.getFirst().isEmpty() || lines.getFirst().indexOf('\uFFFD') >= 0) {
+                throw new UsageException(file + " must hold a password as one line of UTF-8 text");
+            }
+            return lines.getFirst();
+        } catch (final IllegalArgumentException e) {
+            throw new UsageException(e.getMessage());
+        }
+    }
+
+    private static Optional<String> either(String option, String variable) {
+        return Optional.ofNullable(option).or(() -> Optional.ofNullable(variable).filter(text -> !text.isEmpty()));
+    }
+}

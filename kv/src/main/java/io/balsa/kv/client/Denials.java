@@ -1,0 +1,38 @@
+package io.balsa.kv.client;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.resp.DeniedException;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.store.KvReply;
+
+/** Decides when a call gives up because nodes do not let its client in. One bad certificate must not end it. */
+final class Denials {
+    private final List<HostPort> denying = new ArrayList<>();
+
+    /** Takes the failure of an attempt, and tells whether further attempts are useless. */
+    boolean isFinal(HostPort node, IOException failure, List<HostPort> nodes) {
+        if (!(failure instanceof DeniedException denied)) {
+            return false;
+        }
+        if (!denying.contains(node)) {
+            denying.add(node);
+        }
+        return denied.isEverywhere() || denying.containsAll(nodes);
+    }
+
+    /** Returns the end of a call that only this node could answer. */
+    static CallException ofOnly(HostPort node, IOException failure) {
+        return failure instanceof DeniedException
+            ? new CallException(Fate.REFUSED, node + ": " + failure.getMessage())
+            : new CallException(Fate.UNAVAILABLE, node + " does not answer (" + ClientCalls.reason(failure) + ")");
+    }
+
+    /** Returns a node's refusal, with what to do where Redis' words leave that out. */
+    static String explained(KvReply.Failure failure) {
+        return failure.message() + (failure.code() == KvReply.Code.NOAUTH ? " Give a user and its password" : "");
+    }
+}

@@ -1,0 +1,113 @@
+package io.balsa.kv.resp;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+
+import io.balsa.aeron.ClusterKey;
+import io.balsa.kv.store.KvReply;
+
+/** Opens connections to nodes: with or without TLS, and logs in. For any thread. */
+public record Connector(Optional<TlsContext> tls, Login login) {
+    public static final Connector PLAIN = new Connector(Optional.empty(), new Login.None());
+    /** What a node with TLS answers, in the clear, to a client without. */
+    public static final String TLS_ONLY = "this port speaks TLS only; connect with TLS (--tls)";
+    private static final long LONGEST_LOGIN_NS = TimeUnit.SECONDS.toNanos(15);
+
+    /** Says how a client authenticates. */
+    public sealed interface Login {
+        /** Stays the default user. */
+        record None() implements Login {
+        }
+
+        /** Sends {@code AUTH}. */
+        record Password(String user, String password) implements Login {
+            @Override
+            public String toString() {
+                return "user " + user;
+            }
+        }
+
+        /** Proves to hold the cluster key; stays the default user at a node that has no key. */
+        record Key(ClusterKey key) implements Login {
+        }
+    }
+
+    public RespConnection open(HostPort address, long deadlineNs) throws IOException {
+        return open(address, deadlineNs, deadlineNs);
+    }
+
+    /**
+     * Connects and logs in.
+     *
+     * @param answerByNs when the node must have given a first answer
+     * @param loginByNs  when it must have checked a password, which is slow on purpose
+     * @throws DeniedException when a certificate, the password or the key is refused
+     */
+    public RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
+        try {
+            final RespConnection connection = new RespConnection(address, tls, answerByNs);
+            try {
+                requireOk(address, connection.ask(answerByNs, "BALSA.DIRECT"));
+                switch (login) {
+                    case Login.None none -> {
+                        // the node says so at the first request if it wants more
+                    }
+                    case Login.Password(String user, String password) ->
+                        requireOk(address, connection.ask(Math.min(loginByNs, answerByNs + LONGEST_LOGIN_NS),
+                            "AUTH", user, password));
+                    case Login.Key(ClusterKey key) -> prove(key, connection, address, answerByNs);
+                }
+                return connection;
+            } catch (IOException e) {
+                connection.close();
+                throw e;
+            }
+        } catch (SSLException e) {
+            throw explained(e);
+        }
+    }
+
+    private static void prove(ClusterKey key, RespConnection connection, HostPort address, long deadlineNs)
+        throws IOException {
+        if (connection.ask(deadlineNs, "BALSA.KEY") instanceof KvReply.Bulk(byte[] challenge) && challenge != null) {
+            requireOk(address, connection.ask(deadlineNs, "BALSA.KEY",
+                new String(KeyProof.of(key, challenge, connection.serverKey()), US_ASCII)));
+            connection.provedKey();
+        }
+    }
+
+    private static void requireOk(HostPort address, KvReply reply) throws IOException {
+        if (reply instanceof KvReply.Failure(KvReply.Code code, String message)) {
+            if (code == KvReply.Code.WRONGPASS || message.equals(TLS_ONLY)) {
+                throw new DeniedException(message, code == KvReply.Code.WRONGPASS, null);
+            }
+            if (!message.startsWith("unknown command")) {
+                throw new IOException(message);
+            }
+        }
+        if (!reply.equals(KvReply.Ok.OK)) {
+            throw new ProtocolException(address + " is not a Balsa node");
+        }
+    }
+
+    /** Tells a refused certificate from a connection that broke during the handshake. */
+    private static IOException explained(SSLException e) {
+        if (e.getCause() instanceof CertificateException) {
+            Throwable root = e;
+            while (root.getCause() != null) {
+                root = root.getCause();
+            }
+            return new DeniedException("its certificate is not trusted (" + root.getMessage()
+                + "); check the authority (--tls-ca) and the names in the certificate", false, e);
+        }
+        return String.valueOf(e.getMessage()).contains("Received fatal alert")
+            ? new DeniedException("it refused the TLS handshake (" + e.getMessage()
+                + "); check the client certificate (--tls-cert)", false, e)
+            : new IOException("no TLS handshake (" + e.getMessage() + "); does the node speak TLS?", e);
+    }
+}

@@ -1,0 +1,53 @@
+package io.balsa.kv.resp;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+
+/** Reads certificates, keys and passwords. Every failure is an {@link IllegalArgumentException} of one line. */
+public final class SmallFiles {
+    private static final int MOST_BYTES = 4 << 20;
+
+    private SmallFiles() {
+    }
+
+    static String read(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            final byte[] bytes = in.readNBytes(MOST_BYTES);
+            if (in.read() >= 0) {
+                throw new IllegalArgumentException(file + " is longer than " + MOST_BYTES + " bytes; check its path");
+            }
+            return new String(bytes, UTF_8);
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    /** Reads a file that only its owner and its group may read. */
+    public static String readSecret(Path file) {
+        try {
+            if (file.getFileSystem().supportedFileAttributeViews().contains("posix") && Files.isRegularFile(file)
+                && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+                throw new IllegalArgumentException(file + " holds a secret and every user can read it; run chmod 600 "
+                    + file);
+            }
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+        return read(file);
+    }
+
+    private static IllegalArgumentException unreadable(Path file, IOException e) {
+        return new IllegalArgumentException(file + " cannot be read (" + switch (e) {
+            case NoSuchFileException absent -> "no such file";
+            case AccessDeniedException denied -> "permission denied";
+            default -> e.getMessage();
+        } + "); check its path and rights", e);
+    }
+}

@@ -1,0 +1,156 @@
+package io.balsa.kv.resp;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
+import io.balsa.raft.spi.GuardedLogger;
+
+/**
+ * Sets up TLS from PEM files, which are read for each new connection. While changed files cannot be used, the last
+ * good ones stay in force. For any thread that may wait for a disk.
+ */
+public final class TlsContext {
+    private static final System.Logger LOG = GuardedLogger.of(TlsContext.class);
+    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+    private static final char[] NO_PASSPHRASE = {};
+
+    /** Names the files of an own certificate, followed by its issuers, and of its private key. */
+    public record Identity(Path certificate, Path key) {
+    }
+
+    private record Texts(String certificate, String key, String authorities) {
+    }
+
+    private final Optional<Identity> identity;
+    private final Optional<Path> authorities;
+    private final ReentrantLock lock = new ReentrantLock();
+    private Texts seen;
+    private SSLContext context;
+    private String loggedFailure = "";
+
+    /**
+     * Reads the files.
+     *
+     * @param authorities the certificates to trust; if absent, those of the JDK
+     * @throws IllegalArgumentException when a file cannot be used
+     */
+    public TlsContext(Optional<Identity> identity, Optional<Path> authorities) {
+        this.identity = identity;
+        this.authorities = authorities;
+        seen = read();
+        context = build(seen);
+    }
+
+    /** Returns the server's end of a new connection. */
+    public SSLEngine serverEngine(boolean requiresCertificate) {
+        final SSLEngine engine = current().createSSLEngine();
+        engine.setUseClientMode(false);
+        engine.setEnabledProtocols(PROTOCOLS);
+        engine.setNeedClientAuth(requiresCertificate);
+        return engine;
+    }
+
+    /** Makes the handshake as a client. The node's certificate must name the host of {@code address}. */
+    public SSLSocket secure(Socket connected, HostPort address) throws IOException {
+        final SSLSocket socket =
+            (SSLSocket) current().getSocketFactory().createSocket(connected, address.host(), address.port(), true);
+        final SSLParameters parameters = socket.getSSLParameters();
+        parameters.setProtocols(PROTOCOLS);
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        socket.setSSLParameters(parameters);
+        try {
+            socket.startHandshake();
+        } catch (SocketTimeoutException e) {
+            throw new SocketTimeoutException("no TLS handshake in time; does the node speak TLS?");
+        }
+        return socket;
+    }
+
+    private SSLContext current() {
+        lock.lock();
+        try {
+            reload();
+            return context;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void reload() {
+        try {
+            final Texts texts = read();
+            if (!texts.equals(seen)) {
+                seen = texts;
+                context = build(texts);
+                loggedFailure = "";
+                LOG.log(System.Logger.Level.INFO, "the TLS files have changed; new connections use them");
+            }
+        } catch (IllegalArgumentException e) {
+            if (!loggedFailure.equals(e.getMessage())) {
+                loggedFailure = e.getMessage();
+                LOG.log(System.Logger.Level.WARNING, "the changed TLS files cannot be used, so the former ones stay "
+                    + "in force: " + loggedFailure);
+            }
+        }
+    }
+
+    private Texts read() {
+        return new Texts(identity.map(Identity::certificate).map(SmallFiles::read).orElse(""),
+            identity.map(Identity::key).map(SmallFiles::readSecret).orElse(""),
+            authorities.map(SmallFiles::read).orElse(""));
+    }
+
+    private SSLContext build(Texts texts) {
+        try {
+            final SSLContext built = SSLContext.getInstance("TLS");
+            built.init(identity.isPresent() ? own(identity.get(), texts) : null,
+                authorities.isPresent() ? trusted(authorities.get(), texts) : null, null);
+            return built;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalArgumentException("TLS cannot be set up (" + e.getMessage() + "); check the files", e);
+        }
+    }
+
+    private static KeyManager[] own(Identity files, Texts texts) throws GeneralSecurityException, IOException {
+        final List<X509Certificate> chain = Pem.certificates(files.certificate, texts.certificate);
+        final KeyStore store = emptyStore();
+        store.setKeyEntry("own", Pem.key(files.key, texts.key, chain.getFirst()), NO_PASSPHRASE,
+            chain.toArray(X509Certificate[]::new));
+        final KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, NO_PASSPHRASE);
+        return factory.getKeyManagers();
+    }
+
+    private static TrustManager[] trusted(Path file, Texts texts) throws GeneralSecurityException, IOException {
+        final KeyStore store = emptyStore();
+        for (final X509Certificate authority : Pem.certificates(file, texts.authorities)) {
+            store.setCertificateEntry("authority-" + store.size(), authority);
+        }
+        final TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+
+    /** It never leaves memory; PKCS12 would spend time on encrypting the key. */
+    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+        final KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        return store;
+    }
+}

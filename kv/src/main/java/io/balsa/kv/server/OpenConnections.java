@@ -1,0 +1,80 @@
+package io.balsa.kv.server;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the connections of a node, and keeps strangers from filling its places. A stranger has yet to finish the TLS
+ * handshake or to authenticate. For any thread.
+ */
+final class OpenConnections {
+    /** Evicted connections may still wait for a hash; this many times the places bounds them. */
+    private static final int EVICTED_PER_PLACE = 2;
+
+    private final int places;
+    /** When each was accepted, or last seen authenticated. */
+    private final Map<ClientConnection, Long> open = new ConcurrentHashMap<>();
+    private final AtomicInteger alive = new AtomicInteger();
+
+    OpenConnections(int places) {
+        this.places = places;
+    }
+
+    int size() {
+        return open.size();
+    }
+
+    void add(ClientConnection connection, long nowNs) {
+        alive.incrementAndGet();
+        open.put(connection, nowNs);
+    }
+
+    void ended(ClientConnection connection) {
+        open.remove(connection);
+        alive.decrementAndGet();
+    }
+
+    /**
+     * Tells whether a new client has a place. Where all are taken, the address with the most strangers loses its oldest
+     * one. That address cannot use up the evictions of the others.
+     */
+    boolean makeRoom(Origin newcomer) {
+        if (open.size() < places) {
+            return true;
+        }
+        final Optional<ClientConnection> victim = open.entrySet().stream().filter(one -> one.getKey().isStranger())
+            .collect(Collectors.groupingBy(one -> one.getKey().origin())).values().stream()
+            .max(Comparator.comparingInt(List::size))
+            .map(crowd -> Collections.min(crowd, Map.Entry.comparingByValue()).getKey())
+            .filter(oldest -> alive.get() - places < (long) places
+                * (oldest.origin().equals(newcomer) ? 1 : EVICTED_PER_PLACE));
+        victim.ifPresent(this::evict);
+        return victim.isPresent();
+    }
+
+    /** Closes the connections that have been strangers for too long. */
+    void closeStrangers(long nowNs, long loginTimeNs) {
+        open.forEach((connection, sinceNs) -> {
+            if (!connection.isStranger()) {
+                open.replace(connection, nowNs);
+            } else if (nowNs - sinceNs >= loginTimeNs) {
+                evict(connection);
+            }
+        });
+    }
+
+    private void evict(ClientConnection connection) {
+        open.remove(connection);
+        connection.evict();
+    }
+
+    void closeAll() {
+        open.keySet().forEach(ClientConnection::closeSocket);
+    }
+}

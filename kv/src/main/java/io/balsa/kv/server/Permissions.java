@@ -1,0 +1,145 @@
+package io.balsa.kv.server;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.List;
+
+import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.KvReply;
+import io.balsa.kv.store.Right;
+import io.balsa.kv.store.Users;
+
+/**
+ * Keeps who the client of one connection is, and decides which of its requests are taken.
+ *
+ * <p>For reads and writes this only refuses early. They are checked again where they are executed, against the users at
+ * that point of the log, so a node that lags or has just started lets nothing through.
+ */
+final class Permissions {
+    private static final KvReply.Failure NOT_LOCAL = new KvReply.Failure(KvReply.Code.NOPERM, "administration from "
+        + "another host needs an admin's password or the cluster key; give one, or run it on the host of this node");
+    private static final KvReply.Failure NODES_ONLY = new KvReply.Failure(KvReply.Code.NOPERM,
+        "this request is for nodes of the cluster");
+
+    private final Origin origin;
+    private volatile Caller caller = Caller.ANONYMOUS;
+    /** Whether the client has proved to hold the cluster key; it may act for another caller since. */
+    private volatile boolean provedKey;
+    private boolean direct;
+    /** The words of the request taken last, which name it in a refusal. */
+    private List<byte[]> words = List.of();
+
+    Permissions(Origin origin) {
+        this.origin = origin;
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    void logIn(Caller authenticated) {
+        caller = authenticated;
+        provedKey = authenticated.holdsKey();
+    }
+
+    /** The next requests are passed on by a node for one of its clients. */
+    void actAs(Caller client) {
+        caller = client;
+    }
+
+    /** From now on no request of this connection is passed on to the leader. */
+    void direct() {
+        direct = true;
+    }
+
+    /** Tells whether the client still has to authenticate. For any thread. */
+    boolean isStranger(Users users) {
+        return !provedKey && !users.knows(caller);
+    }
+
+    /** A request that another node passes on is never local, wherever that node runs. */
+    boolean isLocal() {
+        return origin.isLocal() && !provedKey;
+    }
+
+    /** Returns the next request, or its refusal in its place. */
+    Request admit(Users users, Request request, List<byte[]> itsWords) {
+        words = itsWords;
+        final KvReply.Failure refusal = refusal(users, request);
+        return refusal == null ? request : new Request.Immediate(refusal);
+    }
+
+    /** Lets go of the request taken last, which may be large or hold a password. */
+    void answered() {
+        words = List.of();
+    }
+
+    /** Returns why the request taken last is refused, or null. */
+    KvReply.Failure refusal(Users users, Request request) {
+        return switch (request) {
+            case Request.Plain plain -> refusal(users, plain.call());
+            case Request.InSession inSession -> provedKey || users.allows(caller, Right.of(inSession.command())) ? null
+                : users.refusal(caller, Right.of(inSession.command()), inSession.command().op().name());
+            case Request.Keys keys -> unless(users, Right.READ);
+            case Request.Scan scan -> unless(users, Right.READ);
+            case Request.Immediate answer -> answer.reply() instanceof KvReply.Failure ? null : unlessKnown(users);
+            case Request.Control control -> switch (control) {
+                case QUIT, DIRECT -> null;
+                case STATUS, INFO, NODES, AGE -> unlessKnown(users);
+            };
+            case Request.OfConnection about -> about instanceof Request.OfConnection.Reset ? null : unlessKnown(users);
+            // Without users a snapshot holds only what every client can read.
+            case Request.OfSnapshots asked -> users.isInitial() ? unlessKnown(users) : unlessAdmin(users);
+            case Request.OfGroup asked ->
+                asked instanceof Request.OfGroup.Members ? unlessKnown(users) : unlessAdmin(users);
+            case AccessRequest.OfUsers asked -> unlessAdmin(users);
+            case AccessRequest.WhoAmI asked -> unlessKnown(users);
+            case AccessRequest.NewPassword asked -> unlessKnown(users);
+            case AccessRequest.ActAs asked -> provedKey ? null : NODES_ONLY;
+            case AccessRequest.Auth login -> null;
+            case AccessRequest.Hello login -> null;
+            case AccessRequest.Challenge login -> null;
+            case AccessRequest.Proof login -> null;
+        };
+    }
+
+    private KvReply.Failure refusal(Users users, Call call) {
+        return switch (call) {
+            case Call.Update update -> unless(users, Right.of(update.command()));
+            // a stranger must not make this node open connections to the leader
+            case Call.UsersVersion version -> direct ? null : unlessKnown(users);
+            case Call.Look look -> look.isAllowed(users, caller) ? null : unless(users, Right.READ);
+            case Call.OpenSession open -> users.allowsSessions(caller) ? null : unless(users, Right.WRITE);
+            case Call.CloseSession close -> users.allowsSessions(caller) ? null : unless(users, Right.WRITE);
+            case Call.ChangeUsers change -> caller.holdsKey() ? null : NODES_ONLY;
+        };
+    }
+
+    /** A node that passes a request on may know newer users than this one: the execution decides. */
+    private KvReply.Failure unless(Users users, Right right) {
+        return provedKey || users.allows(caller, right) ? null : users.refusal(caller, right, command());
+    }
+
+    private KvReply.Failure unlessKnown(Users users) {
+        return users.knows(caller) ? null : Users.NOAUTH;
+    }
+
+    private KvReply.Failure unlessAdmin(Users users) {
+        if (!users.allows(caller, Right.ADMIN)) {
+            return users.refusal(caller, Right.ADMIN, command());
+        }
+        return caller.holdsKey() || isLocal() || !users.of(caller).nopass() ? null : NOT_LOCAL;
+    }
+
+    private String command() {
+        final String name = new String(words.getFirst(), US_ASCII);
+        return name.equalsIgnoreCase("ACL") ? name + "|" + new String(words.get(1), US_ASCII) : name;
+    }
+}

@@ -1,0 +1,115 @@
+package io.balsa.kv.store;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import org.agrona.collections.Long2ObjectHashMap;
+
+/** Holds all users at one moment, as part of the replicated state, and decides what a caller may do. Immutable. */
+public final class Users {
+    /** The users of a store in which they were never changed. They appear in no snapshot and in no digest. */
+    public static final Users INITIAL = new Users(0, List.of(User.DEFAULT));
+    public static final int MOST = 4_096;
+    public static final KvReply.Failure NOAUTH = new KvReply.Failure(KvReply.Code.NOAUTH, "Authentication required.");
+
+    private final long version;
+    private final SortedMap<String, User> byName = new TreeMap<>();
+    private final Long2ObjectHashMap<User> byId = new Long2ObjectHashMap<>();
+    private final long digest;
+
+    Users(long version, Collection<User> users) {
+        this.version = version;
+        for (final User user : users) {
+            byName.put(user.name(), user);
+            byId.put(user.id(), user);
+        }
+        digest = Digest.of(version, Digest.of(UsersFormat.bytes(byName.values())));
+    }
+
+    /** Returns how often the users were changed. */
+    public long version() {
+        return version;
+    }
+
+    public boolean isInitial() {
+        return version == 0;
+    }
+
+    long digest() {
+        return digest;
+    }
+
+    /** Returns the users in the order of their names. */
+    public List<User> all() {
+        return List.copyOf(byName.values());
+    }
+
+    public Optional<User> named(String name) {
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    /** Returns a user as the next change would add it before any rule: switched off, without rights. */
+    public User blank(String name) {
+        return new User(version + 1, name, false, false, false, Set.of(), Passwords.NONE);
+    }
+
+    /** Returns the caller's user; null when it is deleted, is off, or does not have the caller's password. */
+    public User of(Caller caller) {
+        if (caller.holdsKey()) {
+            return User.DEFAULT;
+        }
+        final User user = byId.get(caller.user());
+        return user != null && user.enabled() && (user.nopass() || user.passwords().hasTag(caller.password()))
+            ? user : null;
+    }
+
+    /** Tells whether a caller counts as authenticated. */
+    public boolean knows(Caller caller) {
+        return (isInitial() && caller.isAnonymous()) || of(caller) != null;
+    }
+
+    public boolean allows(Caller caller, Right right) {
+        if (isInitial() && caller.isAnonymous()) {
+            return true;
+        }
+        final User user = of(caller);
+        return user != null && user.may(right);
+    }
+
+    /** Tells whether a caller may open and close sessions. Reads go through the log at times, and need one too. */
+    public boolean allowsSessions(Caller caller) {
+        return allows(caller, Right.WRITE) || allows(caller, Right.READ);
+    }
+
+    /** Returns, in Redis' words, why a caller lacks the right that a command needs. */
+    public KvReply.Failure refusal(Caller caller, Right right, String command) {
+        final User user = of(caller);
+        return user == null ? NOAUTH : new KvReply.Failure(KvReply.Code.NOPERM, user.rights().contains(right)
+            ? "No permissions to access a key"
+            : "User " + user.name() + " has no permissions to run the '" + command.toLowerCase(Locale.ROOT)
+                + "' command");
+    }
+
+    /** Returns the users after a change, or these where the change was made for another version. */
+    Users after(UsersChange change) {
+        if (change.version() != version) {
+            return this;
+        }
+        final Map<String, User> next = new TreeMap<>(byName);
+        change.deleted().forEach(next::remove);
+        change.set().forEach(user -> next.put(user.name(), user));
+        return new Users(version + 1, next.values());
+    }
+
+    /** Tells whether these users are as a change wants them. */
+    public boolean reflects(UsersChange change) {
+        return change.deleted().stream().noneMatch(byName::containsKey)
+            && change.set().stream().allMatch(user -> user.equals(byName.get(user.name())));
+    }
+}

@@ -1,0 +1,30 @@
+package io.balsa.kv.store;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Sets and deletes users, provided that no other change came first. A repeated or late copy therefore does nothing, and
+ * the rights that allowed the change still hold when it is applied.
+ *
+ * @param version of the users that it was made for
+ */
+public record UsersChange(long version, List<User> set, List<String> deleted) {
+    /**
+     * Reads what {@link #bytes} wrote.
+     *
+     * @throws IllegalArgumentException when the bytes are something else
+     */
+    public static UsersChange of(byte[] bytes) {
+        try {
+            return UsersFormat.readChange(new SnapshotInput(new ByteArrayInputStream(bytes)));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("not a change of users; use ACL SETUSER or ACL DELUSER", e);
+        }
+    }
+
+    public byte[] bytes() {
+        return UsersFormat.bytes(this);
+    }
+}

@@ -1,0 +1,141 @@
+package io.balsa.kv.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+import io.balsa.aeron.ClusterKey;
+import io.balsa.kv.Backup;
+import io.balsa.kv.Certificates;
+import io.balsa.kv.Credentials;
+import io.balsa.kv.KvGroup;
+import io.balsa.kv.KvNode;
+import io.balsa.kv.NodeTls;
+import io.balsa.kv.OptionsBuilder;
+import io.balsa.kv.resp.TlsContext;
+import io.balsa.node.ExitStatus;
+import io.balsa.raft.Change;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the command line against nodes as they are shipped, with a cluster key, TLS and users. */
+@Timeout(120)
+class LockedClusterTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String PASSWORD = "correct hörse";
+
+    @TempDir
+    private Path dir;
+    private final ClusterKey key = ClusterKey.generate();
+    private final Deque<KvNode> nodes = new ArrayDeque<>();
+    private NodeTls tls;
+    private int port;
+
+    @BeforeEach
+    void startOne() throws Exception {
+        final Certificates authority = new Certificates(dir, "ca");
+        final TlsContext.Identity own = authority.issue("node");
+        tls = new NodeTls(own.certificate(), own.key(), authority.authority(), false);
+        key.write(dir.resolve("key"));
+        port = FreePorts.neighbours(4);
+        nodes.add(KvNode.start(options(0, "0").bootstrap(true).build()));
+        run(ExitStatus.OK, "member upgrade");
+        run(ExitStatus.OK, "put k early");
+        run(ExitStatus.OK, "snapshot take");
+        run(ExitStatus.OK, "user set default --off");
+    }
+
+    @AfterEach
+    void closeAll() {
+        while (!nodes.isEmpty()) {
+            nodes.removeLast().close();
+        }
+    }
+
+    @Test
+    void theKeyIsTheWayBackAndABackupCarriesTheUsers() throws IOException {
+        for (final String line : List.of("get k", "put k v", "status", "status --check", "member list", "leader move",
+            "snapshot take", "backup save DIR/backup", "user list")) {
+            final String said = run(ExitStatus.USAGE, line);
+            assertTrue(said.contains("Authentication required") && said.lines().count() == 1, said);
+        }
+        Certificates.secret(dir.resolve("password"), PASSWORD + "\n");
+        run(ExitStatus.OK, "user set ops --rights admin --new-password-file DIR/password --cluster-key-file DIR/key");
+        final String asOps = " --user ops --password-file DIR/password";
+        assertTrue(run(ExitStatus.USAGE, "get k" + asOps).contains("User ops has no permissions"));
+        run(ExitStatus.NEGATIVE, "user delete absent" + asOps);
+        run(ExitStatus.OK, "backup save DIR/backup" + asOps);
+        final String users = run(ExitStatus.OK, "user list" + asOps);
+        closeAll();
+        try (Stream<Path> files = Files.walk(dir.resolve("0"))) {
+            for (final Path file : files.filter(Files::isRegularFile).toList()) {
+                assertFalse(Files.readString(file, ISO_8859_1).contains("correct h"), file.toString());
+            }
+        }
+
+        final KvNode.Options restored = options(0, "restored").build();
+        Backup.restore(dir.resolve("backup"), Map.of(0, restored.dir()), restored.members(), "second");
+        nodes.add(KvNode.start(restored));
+        run(ExitStatus.USAGE, "get k");
+        assertEquals(users, run(ExitStatus.OK, "user list --cluster-key-file DIR/key"));
+    }
+
+    @Test
+    void aNodeWhoseSnapshotIsOlderThanTheUsersStaysClosedWithoutALeader() {
+        final Credentials ofNode = Credentials.ofNode(Optional.of(tls), Optional.of(key));
+        final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), TIMEOUT, ofNode);
+        nodes.add(KvNode.start(group.joining(options(1, "1").build(), OptionalInt.empty())));
+        group.change(Change.add(1, nodes.getLast().raftAddress()));
+        run(ExitStatus.USAGE, "get k --reads stale");
+        closeAll();
+
+        nodes.add(KvNode.start(options(0, "0").requestDeadline(Duration.ofMillis(20)).build()));
+        assertTrue(run(ExitStatus.OK, "get k --reads stale --cluster-key-file DIR/key").contains("early"));
+        run(ExitStatus.UNAVAILABLE, "get k --reads stale --timeout 500ms");
+    }
+
+    private OptionsBuilder options(int id, String folder) {
+        return KvNode.Options.builder(id, Map.of(id, "127.0.0.1:" + (port + 2 * id)), 0, dir.resolve(folder))
+            .clusterKey(key).tls(tls).requestDeadline(TIMEOUT).disk(new KvNode.DiskUse(0, 0, 16 << 20, TIMEOUT));
+    }
+
+    /** Runs a command at the newest node, and returns all that it printed. */
+    private String run(int expectedStatus, String line) {
+        final String[] words = Stream.of((line + " --tls-ca DIR/ca.pem --cluster " + nodes.getLast().respAddress()
+            + (line.contains("--timeout") ? "" : " --timeout 30s")).split(" "))
+            .map(word -> word.replace("DIR", dir.toString())).toArray(String[]::new);
+        final PrintStream out = System.out;
+        final PrintStream err = System.err;
+        final ByteArrayOutputStream said = new ByteArrayOutputStream();
+        try (PrintStream both = new PrintStream(said, true, UTF_8)) {
+            System.setOut(both);
+            System.setErr(both);
+            assertEquals(expectedStatus, Main.commandLine(words).execute(words),
+                () -> line + ": " + said.toString(UTF_8));
+        } finally {
+            System.setOut(out);
+            System.setErr(err);
+        }
+        return said.toString(UTF_8);
+    }
+}

@@ -1,0 +1,213 @@
+package io.balsa.kv.server;
+
+import static io.balsa.kv.server.GuardedNodes.CHEAP;
+import static io.balsa.kv.server.GuardedNodes.FOLLOWER;
+import static io.balsa.kv.server.GuardedNodes.KEY;
+import static io.balsa.kv.server.GuardedNodes.LEADER;
+import static io.balsa.kv.server.GuardedNodes.TIMEOUT;
+import static io.balsa.kv.server.GuardedNodes.ask;
+import static io.balsa.kv.server.GuardedNodes.assertStarts;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.KvStateMachine;
+import io.balsa.kv.store.Users;
+import io.balsa.kv.store.UsersChange;
+import io.balsa.raft.Change;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks users and their rights through the port. */
+@Timeout(60)
+class AclTest {
+    private static final String NOAUTH = "-NOAUTH Authentication required.";
+    private static final List<String> ADMINISTRATION = List.of("SAVE", "BGSAVE", "BALSA.SNAPSHOT", "BALSA.FETCH 1 0",
+        "BALSA.MEMBER REMOVE 1", "BALSA.LEADER MOVE", "ACL LIST", "ACL USERS", "ACL GETUSER admin",
+        "ACL SETUSER x on", "ACL DELUSER admin");
+
+    private final GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(CHEAP));
+
+    @AfterEach
+    void close() throws IOException {
+        nodes.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void eachClientHasItsRightsAndNoMore(int node) throws IOException {
+        nodes.lock();
+        final RespSocket stranger = nodes.client(node);
+        final RespSocket shop = nodes.login(node, "shop");
+        final RespSocket reader = nodes.login(node, "reader");
+        final long entries = nodes.cluster.applied();
+        for (final String line : List.of("GET k", "SET k v", "KEYS *", "SCAN 0", "DBSIZE", "PING", "INFO", "MULTI",
+            "BALSA.STATUS", "BALSA.NODES", "BALSA.OPEN", "BALSA.CLOSE 1", "BALSA.DO 1 1 0 GET k", "BALSA.RANGE k 1",
+            "BALSA.READINDEX", "BALSA.READS STALE", "BALSA.MEMBER LIST", "BALSA.USERS", "ACL WHOAMI")) {
+            assertEquals(NOAUTH, ask(stranger, line), line);
+        }
+        for (final String line : ADMINISTRATION) {
+            assertEquals(NOAUTH, ask(stranger, line), line);
+            assertStarts("-NOPERM User shop has no permissions to run the '", ask(shop, line));
+        }
+        assertStarts("-NOPERM", ask(stranger, "BALSA.AS -1 0"));
+        assertStarts("-NOPERM", shop.ask("BALSA.USERS",
+            new String(new UsersChange(4, List.of(), List.of("admin")).bytes(), US_ASCII)));
+        assertEquals("-NOPERM User reader has no permissions to run the 'incr' command", ask(reader, "INCR k"));
+        assertEquals(entries, nodes.cluster.applied());
+        assertEquals(1L, ask(shop, "INCR k"));
+        assertEquals("1", ask(reader, "GET k"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void aPipelineChangesItsUserExactlyWhereItSaysSo(int node) throws IOException {
+        nodes.lock();
+        final RespSocket client = nodes.client(node);
+        client.add("GET", "k").add("AUTH", "shop", "shop-secret").add("SET", "k", "v".repeat(40_000))
+            .add("AUTH", "admin", "wrong").add("ACL", "WHOAMI").add("STRLEN", "k").add("RESET").add("DEL", "k").send();
+        assertEquals(List.of(NOAUTH, "+OK", "+OK", "-WRONGPASS invalid username-password pair or user is disabled.",
+            "shop", 40_000L, "+RESET", NOAUTH), client.read(8));
+        assertStarts("-NOAUTH HELLO must be called", ask(client, "HELLO 2"));
+        assertStarts("-WRONGPASS", ask(client, "HELLO 2 AUTH absent shop-secret"));
+        assertStarts("[server, balsa", ask(client, "HELLO 2 AUTH reader reader-secret SETNAME mine"));
+        assertEquals("mine", ask(client, "CLIENT GETNAME"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SETUSER shop -@all", "SETUSER shop off", "SETUSER shop resetkeys",
+        "SETUSER shop <shop-secret >other", "DELUSER shop"})
+    void rightsTakenAwayEndAtOnceEvenWhereANodeLags(String change) throws IOException {
+        final RespSocket admin = nodes.lock();
+        final List<RespSocket> shops = List.of(nodes.login(LEADER, "shop"), nodes.login(FOLLOWER, "shop"));
+        for (final RespSocket shop : shops) {
+            ask(shop, "INCR k");
+        }
+        nodes.holdFollowerBack();
+        ask(admin, "ACL " + change);
+        for (final RespSocket shop : shops) {
+            assertStarts("-NO", ask(shop, "GET k"));
+            shop.add("INCR", "k").add("GET", "k").add("INCR", "k").send();
+            shop.read(3).forEach(reply -> assertStarts("-NO", reply));
+        }
+        assertEquals("2", ask(admin, "GET k"));
+    }
+
+    @Test
+    void connectionsOutliveAnAddedPasswordButNotTheirUser() throws IOException {
+        final RespSocket admin = nodes.lock();
+        final RespSocket shop = nodes.login(FOLLOWER, "shop");
+        assertEquals("+OK", ask(admin, "ACL SETUSER shop resetpass >second >shop-secret"));
+        assertEquals(1L, ask(shop, "INCR k"));
+        assertEquals(1L, ask(admin, "ACL DELUSER shop absent"));
+        assertEquals("+OK", ask(admin, "ACL SETUSER shop on nopass ~* +@all"));
+        assertEquals(NOAUTH, ask(shop, "INCR k"));
+    }
+
+    @Test
+    void aPasswordOfTheDefaultUserLocksOpenConnectionsOut() throws IOException {
+        final RespSocket client = nodes.client(FOLLOWER);
+        assertStarts("-ERR AUTH <password> called without any password", ask(client, "AUTH pässword"));
+        assertEquals("+OK", ask(client, "ACL SETUSER default >pässword"));
+        assertEquals(NOAUTH, ask(client, "INCR k"));
+        assertEquals("+OK", ask(client, "AUTH pässword"));
+        assertEquals(1L, ask(client, "INCR k"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void aSessionIsUnknownToOtherUsers(int node) throws IOException {
+        nodes.lock();
+        final RespSocket shop = nodes.login(node, "shop");
+        final RespSocket other = nodes.login(node, "admin");
+        final Object session = ask(shop, "BALSA.OPEN");
+        final String first = "BALSA.DO " + session + " 1 0 INCRBY k 7";
+        assertEquals(7L, ask(shop, first));
+        assertStarts("-SESSIONEXPIRED", ask(other, first));
+        assertStarts("-SESSIONEXPIRED", ask(other, "BALSA.DO " + session + " 2 1 INCR k"));
+        assertEquals(0L, ask(other, "BALSA.CLOSE " + session));
+        assertEquals(7L, ask(nodes.login(1 - node, "shop"), first));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatLacksTheUsersLetsNothingThrough(boolean hasKey) throws IOException {
+        ask(nodes.lock(), "SET k secret");
+        nodes.start(FOLLOWER, new KvStateMachine(),
+            new Protection(Optional.empty(), false, Optional.of(KEY).filter(key -> hasKey), true, CHEAP), TIMEOUT);
+        final RespSocket stranger = nodes.client(FOLLOWER);
+        assertEquals(NOAUTH, ask(stranger, "GET k"));
+        assertEquals(NOAUTH, ask(stranger, "DEL k"));
+        final List<RespSocket> waiting = List.of(nodes.client(FOLLOWER).add("BALSA.FETCH", "1", "0"),
+            nodes.client(FOLLOWER).add("AUTH", "default", "x"), nodes.client(FOLLOWER).add("BALSA.LEADER", "MOVE"));
+        for (final RespSocket client : waiting) {
+            client.send();
+        }
+        for (final RespSocket client : waiting) {
+            assertStarts("-UNAVAILABLE this node could not learn", client.read());
+        }
+    }
+
+    @Test
+    void aChangeWhoseAnswerIsLostIsMadeOnce() throws IOException {
+        nodes.cluster.fates.add(FakeCluster.Fate.COMMIT_AND_LOSE);
+        assertEquals("+OK", ask(nodes.client(FOLLOWER), "ACL SETUSER default off"));
+        assertEquals(1, nodes.cluster.machines.getFirst().users().version());
+    }
+
+    @Test
+    void usersNeedLevelTwoAndAClusterKey() throws IOException {
+        nodes.cluster.level = 1;
+        assertStarts("-ERR the group is at level 1", ask(nodes.client(LEADER), "ACL SETUSER x on"));
+        nodes.cluster.level = 2;
+        nodes.start(LEADER, nodes.cluster.machines.get(LEADER), Protection.NONE, TIMEOUT);
+        assertStarts("-ERR users need a cluster key", ask(nodes.client(LEADER), "ACL SETUSER x on"));
+        assertEquals(0, nodes.cluster.applied());
+        assertEquals(1L, ask(nodes.client(FOLLOWER), "INCR k"), "while a key is brought in node by node");
+    }
+
+    @Test
+    void aWrongRuleChangesNothingAndShowsNoPassword() throws IOException {
+        final RespSocket admin = nodes.lock();
+        final Object before = ask(admin, "ACL LIST");
+        for (final String rule : List.of("~shop:*", "-del", "+@dangerous", "#hidden", "<hidden", ">", "what")) {
+            final Object reply = ask(admin, "ACL SETUSER shop off " + rule);
+            assertStarts("-ERR Error in ACL SETUSER modifier '" + rule.charAt(0), reply);
+            assertFalse(reply.toString().contains("hidden"));
+        }
+        assertEquals("-ERR The 'default' user cannot be removed", ask(admin, "ACL DELUSER shop default"));
+        assertEquals(before, ask(admin, "ACL LIST"));
+        assertEquals("[user admin on # ~* +@all, user default off nopass ~* +@all, user reader on # ~* -@all +@read, "
+            + "user shop on # ~* -@all +@read +@write]", before.toString().replaceAll("#\\w{16}", "#"));
+        assertEquals("[flags, [off, nopass], passwords, [], commands, +@all, keys, ~*, channels, , selectors, []]",
+            ask(admin, "ACL GETUSER default").toString());
+    }
+
+    @Test
+    void administrationWithoutAPasswordIsLocalAndNeverForwarded() {
+        final Permissions remote = new Permissions(new Origin("192.0.2.1", false));
+        final Permissions forwarded = new Permissions(new Origin("127.0.0.1", true));
+        forwarded.logIn(Caller.KEY_HOLDER);
+        forwarded.actAs(Caller.ANONYMOUS);
+        for (final Request request : List.<Request>of(new AccessRequest.SetUser("x", List.of()),
+            new Request.OfGroup.Alter(Change.remove(1)), new Request.OfGroup.MoveLeader(OptionalInt.empty()))) {
+            assertNull(new Permissions(new Origin("127.0.0.1", true)).refusal(Users.INITIAL, request));
+            assertNotNull(remote.refusal(Users.INITIAL, request));
+            assertNotNull(forwarded.refusal(Users.INITIAL, request));
+        }
+        assertNull(remote.refusal(Users.INITIAL, new Request.OfSnapshots.Fetch(1, 0)), "backups of an open store");
+    }
+}
