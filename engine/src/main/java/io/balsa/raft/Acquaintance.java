@@ -1,12 +1,13 @@
 package io.balsa.raft;
 
+import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Transport;
 
 /** Keeps up with the peers: greets those that do not know this node, looks again for silent ones, forgets strangers. */
-final class Acquaintance {
+final class Acquaintance implements Rows.Table {
     /** Election timeouts that a server which is no member may be silent and still be known here. */
     private static final int STRANGER_TIMEOUTS = 10;
 
@@ -20,6 +21,8 @@ final class Acquaintance {
     private final long electionTimeoutNs;
     /** When this node asks its peers for the leader, unless it hears one before; 0 while it does. */
     private long askNs;
+    /** When each row was first seen in use; 0 before that. */
+    private final long[] givenNs = new long[Rows.MAX];
 
     Acquaintance(RaftCore core, Configurations configurations, Links links, Outbox outbox, QuorumTrouble trouble,
                  Whereabouts whereabouts, Transport transport, long electionTimeoutNs) {
@@ -31,6 +34,12 @@ final class Acquaintance {
         this.whereabouts = whereabouts;
         this.transport = transport;
         this.electionTimeoutNs = electionTimeoutNs;
+        links.rows().register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        givenNs[row] = 0;
     }
 
     /** Called in every cycle. */
@@ -50,6 +59,9 @@ final class Acquaintance {
         final int leader = core.role() == Role.FOLLOWER ? links.rowOf(core.leaderId()) : -1;
         final boolean followsSomebody = leader >= 0 && !links.isSilent(leader, 2 * electionTimeoutNs, nowNs);
         for (int row = 0; row < links.rows().count(); row++) {
+            if (givenNs[row] == 0) {
+                givenNs[row] = nowNs;
+            }
             if (!links.isFree(row) && links.isSilent(row, 2 * electionTimeoutNs, nowNs)) {
                 transport.lookAgain(links.id(row));
                 if (!followsSomebody) {
@@ -77,7 +89,11 @@ final class Acquaintance {
 
     /** One that greeted this node and belongs to no group here, or belonged to one once, and has gone. */
     private void forgetStranger(int row, long nowNs) {
-        if (links.isSilent(row, STRANGER_TIMEOUTS * electionTimeoutNs, nowNs) && !configurations.name(links.id(row))
+        final long patienceNs = STRANGER_TIMEOUTS * electionTimeoutNs;
+        if (links.id(row) == core.leaderId() || nowNs - givenNs[row] < patienceNs) {
+            return; // a follower answers its leader, also one that its log does not name yet
+        }
+        if (links.isSilent(row, patienceNs, nowNs) && !configurations.name(links.id(row))
             && !core.belonging().asksToJoin() && configurations.newestIndex() > 0) {
             whereabouts.forget(links.id(row));
         }

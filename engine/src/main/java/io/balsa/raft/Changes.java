@@ -139,9 +139,10 @@ final class Changes {
         refuseIf(wanted.membership().encode().length > longestEntry, "the addresses of all members are longer together "
             + "than the longest command; give maxCommandBytes a greater value, or use shorter names");
         for (final Member member : wanted.membership().members()) {
-            final boolean isNew = !((Members) configurations.newest()).isMember(member.id());
-            refuseIf(isNew && !transport.locate(member.id(), member.address()),
-                "the transport of this node takes no new members");
+            final boolean isNew = member.id() != core.leaderId() && ((Members) configurations.newest()).membership()
+                .find(member.id()).filter(before -> before.address().equals(member.address())).isEmpty();
+            refuseIf(isNew && !transport.locate(member.id(), member.address()), // throws at what is no address
+                "the transport of this node takes no new members or addresses");
         }
         final long index = core.administration().change(wanted, nowNs);
         refuseIf(index == Administration.AT_RISK,

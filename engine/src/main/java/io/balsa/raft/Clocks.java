@@ -12,7 +12,7 @@ import io.balsa.raft.spi.Timed;
  */
 final class Clocks implements Rows.Table {
     /** {@link #agreedMs}: too few clocks are known. */
-    static final long UNKNOWN = Long.MIN_VALUE;
+    private static final long UNKNOWN = Long.MIN_VALUE;
     private static final long NS_PER_MS = 1_000_000;
 
     private final RaftCore core;
@@ -94,6 +94,16 @@ final class Clocks implements Rows.Table {
             shownMs[row] = toldMs[row] + Math.min(ageNs, 2 * heartbeatNs) / NS_PER_MS;
         }
         return core.reached(shownMs, isKnown, machine.ownClock());
+    }
+
+    /** Whether this result of {@link #agreedMs} is far behind the leader's clock, and a voter's reading is missing. */
+    boolean mayLag(long agreedMs) {
+        for (long rest = core.voterRows(); rest != 0; rest &= rest - 1) {
+            if (!isKnown[Long.numberOfTrailingZeros(rest)]) {
+                return agreedMs < machine.ownClock() - timeoutNs / NS_PER_MS;
+            }
+        }
+        return false;
     }
 
     /** When to look again whether {@link #agreedMs} has reached this time; within a heartbeat interval. */

@@ -80,10 +80,11 @@ final class ClusterTime {
             return core.lastTerm() != core.currentTerm(); // without no-ops, a command has to open the term
         }
         final long agreedMs = clocks.agreedMs();
-        if (agreedMs == Clocks.UNKNOWN) {
-            return hasWaitedEnough();
+        if (!clocks.mayLag(agreedMs)) {
+            waitTerm = 0;
+        } else if (!hasWaitedEnough()) {
+            return false;
         }
-        waitTerm = 0;
         return agreedMs <= writtenMs || write(agreedMs);
     }
 

@@ -75,10 +75,10 @@ final class Credentials implements Rows.Table {
         return level == 1 || speaks[row] >= level;
     }
 
-    /** Whether a configuration that this peer has not seen has removed it, for good. */
+    /** Whether a committed configuration has removed this peer, and it holds no newer one. */
     boolean isRemoved(int row, long commitIndex) {
         final long newest = configurations.newestIndex();
-        return newest > configurationIndex[row] && newest <= commitIndex && wish(row) == Wish.NOTHING
+        return newest > 0 && newest >= configurationIndex[row] && newest <= commitIndex && wish(row) == Wish.NOTHING
             && !((Members) configurations.newest()).isMember(links.id(row));
     }
 

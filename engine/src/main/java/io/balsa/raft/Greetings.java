@@ -183,7 +183,7 @@ final class Greetings {
             lookForLeader(hello.leaderId(), hello.leaderAt());
         }
         if (!isOfLevel1 && hello.standingHere() == StandingHere.REMOVED
-            && hello.configurationIndex() > configurations.newestIndex()) {
+            && hello.configurationIndex() >= configurations.newestIndex()) {
             core.belonging().onRemoved();
         }
         final boolean votes = hello.votes() == BooleanType.YES;

@@ -31,6 +31,7 @@ final class NodeEffects implements Effects, Rows.Table {
     private Proposals<?> proposals;
     private Reads reads;
     private long elections;
+    private int leader = Outcome.Rejected.NO_LEADER;
     private Members newest;
 
     NodeEffects(RaftLog log, VoteStore votes, Links links, Outbox outbox, int windowBytes, Applier<?> applier,
@@ -109,7 +110,7 @@ final class NodeEffects implements Effects, Rows.Table {
         final Members before = newest;
         newest = (Members) configuration;
         credentials.configured(newest);
-        whereabouts.configured(before, newest);
+        whereabouts.configured(before, newest, leader);
     }
 
     @Override
@@ -222,6 +223,7 @@ final class NodeEffects implements Effects, Rows.Table {
     /** Callers that wait on this node's leadership are told at once that it is over. */
     @Override
     public void roleChanged(Role role, long term, int leaderId) {
+        leader = leaderId;
         checks.leads(role == Role.LEADER);
         sender.stop();
         if (role == Role.LEADER) {

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.core.Role;
 import io.balsa.raft.core.RaftCore;
 import org.agrona.BitUtil;
 
@@ -104,7 +105,7 @@ final class Questions {
         final int row = links.rowOf(asked);
         if (row >= 0) {
             outbox.readQuestion(row, number);
-        } else if (ownTicket == 0) {
+        } else if (ownTicket == 0 && core.role() == Role.LEADER) {
             ownTicket = core.requestRead();
             ownIndex = core.readIndex();
         }

@@ -151,7 +151,7 @@ public final class RaftAgent<R> {
             config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());
         final int level = Math.min(storage.newestLevel(), Membership.NEWEST_LEVEL);
         final String address = transport.addressOf(config.nodeId());
-        registrar = new Registrar(core, log, configurations, links, credentials,
+        registrar = new Registrar(core, log, configurations, links, credentials, whereabouts,
             new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), level,
             config.noOpPerTerm(), config.electionTimeout().toNanos());
         final Optional<ClusterTime> time = applier.call() instanceof TimedCall<R> call

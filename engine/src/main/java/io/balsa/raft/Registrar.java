@@ -28,6 +28,7 @@ final class Registrar {
     private final Configurations configurations;
     private final Links links;
     private final Credentials credentials;
+    private final Whereabouts whereabouts;
     private final Member self;
     private final int ownLevel;
     private final boolean raisesNewGroups;
@@ -41,12 +42,13 @@ final class Registrar {
      * @param patienceNs      a member that was silent for so long may have been replaced by an older program
      */
     Registrar(RaftCore core, RaftLog log, Configurations configurations, Links links, Credentials credentials,
-              Member self, int ownLevel, boolean raisesNewGroups, long patienceNs) {
+              Whereabouts whereabouts, Member self, int ownLevel, boolean raisesNewGroups, long patienceNs) {
         this.core = core;
         this.log = log;
         this.configurations = configurations;
         this.links = links;
         this.credentials = credentials;
+        this.whereabouts = whereabouts;
         this.self = self;
         this.ownLevel = ownLevel;
         this.raisesNewGroups = raisesNewGroups;
@@ -150,10 +152,18 @@ final class Registrar {
     private Member known(Member member, boolean withAddress) {
         final int row = links.rowOf(member.id());
         final long store = row < 0 ? self.store() : links.storeId(row);
-        final String address = row < 0 ? self.address() : credentials.address(row);
+        final String address = row < 0 ? self.address() : addressOf(member, row);
         final boolean isNewStore = store != member.store() && store != Links.UNKNOWN && mayName(member, row);
         return (isNewStore ? member.withStore(store) : member)
             .withAddress(address.isEmpty() || !withAddress ? member.address() : address);
+    }
+
+    /** What its last greeting said, unless a configuration has moved the member since. */
+    private String addressOf(Member member, int row) {
+        final String greeted = credentials.address(row);
+        final boolean wasMoved =
+            !member.address().isEmpty() && member.address().equals(whereabouts.addressOf(member.id()));
+        return wasMoved ? member.address() : greeted;
     }
 
     /**
@@ -161,10 +171,10 @@ final class Registrar {
      * has forgotten votes: its new directory is none that may be named, unless it was rebuilt by the rules.
      */
     private boolean mayName(Member member, int row) {
-        if (member.store() == Membership.ANY_STORE && row < 0) {
-            return true;
+        if (row < 0) {
+            return member.store() == Membership.ANY_STORE || core.belonging().asksToBeNamed();
         }
-        final Wish wish = row < 0 ? Wish.NOTHING : credentials.wish(row);
+        final Wish wish = credentials.wish(row);
         final boolean isVoter = member.votes() || member.voted();
         return switch (wish) {
             case TO_BE_NAMED -> true;

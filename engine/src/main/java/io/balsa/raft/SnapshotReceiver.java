@@ -32,7 +32,7 @@ final class SnapshotReceiver {
     private long attempt;
     /** Null until the store is ready for it, and again once all its bytes are there. */
     private SnapshotStore.Receiving incoming;
-    private int row;
+    private int senderId;
     private long received;
     /** How much of that the store has taken: the rest is in the buffers here. */
     private long written;
@@ -64,7 +64,7 @@ final class SnapshotReceiver {
             outbox.snapshotResult(fromRow, core.currentTerm(), snapshot.index(), snapshot.contentHash(), 0, 0);
             return;
         }
-        row = fromRow;
+        senderId = links.id(fromRow);
         if (snapshot.index() <= core.commitIndex()) {
             core.onSnapshotInstalled(snapshot.index(), snapshot.term()); // of no use here; the leader is told so
         } else if (arrived != null) {
@@ -172,7 +172,7 @@ final class SnapshotReceiver {
                 install();
             } else {
                 snapshots.tell("the snapshot up to entry " + snapshot.index() + " did not arrive as node "
-                    + links.id(row) + " announced it: it is dropped and asked for again");
+                    + senderId + " announced it: it is dropped and asked for again");
                 forget(thisAttempt);
             }
         }, cause -> giveUp(thisAttempt, snapshot, cause));
@@ -246,6 +246,9 @@ final class SnapshotReceiver {
     }
 
     private void tell() {
-        outbox.snapshotResult(row, core.currentTerm(), wanted.index(), wanted.contentHash(), received, written);
+        final int row = links.rowOf(senderId);
+        if (row >= 0) { // else it was forgotten while the disk wrote
+            outbox.snapshotResult(row, core.currentTerm(), wanted.index(), wanted.contentHash(), received, written);
+        }
     }
 }

@@ -28,10 +28,11 @@ final class Whereabouts {
         }
     }
 
-    /** The configuration has changed. */
-    void configured(Members before, Members now) {
+    /** The configuration has changed. It may be an old one: the leader that sent it stays where it was heard. */
+    void configured(Members before, Members now, int leader) {
         for (final Member member : now.membership().members()) {
-            if (before.membership().find(member.id()).filter(one -> one.address().equals(member.address())).isEmpty()) {
+            if (member.id() != leader && before.membership().find(member.id())
+                .filter(one -> one.address().equals(member.address())).isEmpty()) {
                 locate(member);
             }
         }

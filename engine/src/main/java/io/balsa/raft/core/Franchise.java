@@ -15,6 +15,7 @@ final class Franchise {
     private final UnsafeRecovery unsafeRecovery;
     private final Group group;
     private final long storeId;
+    private final boolean recovers;
     private boolean joining;
     private boolean asksToBeNamed;
 
@@ -28,8 +29,8 @@ final class Franchise {
         this.rows = rows;
         this.effects = effects;
         readmission = new Readmission(state, rows, electorate, settings.rebuilt(), settings.forgotVotes());
-        unsafeRecovery =
-            new UnsafeRecovery(rows, electorate, settings.unsafeRecovery() && settings.rebuilt());
+        recovers = settings.unsafeRecovery() && settings.rebuilt();
+        unsafeRecovery = new UnsafeRecovery(rows, electorate, recovers);
         voteUnsafelyIfDue(); // where there is nobody else to hear
     }
 
@@ -69,8 +70,14 @@ final class Franchise {
         return asksToBeNamed;
     }
 
-    /** Whether this server, if it has a vote, may campaign with its log. */
+    /**
+     * Whether this server, if it has a vote, may campaign with its log. Its own vote counts as any other: only from the
+     * directory that the configuration names.
+     */
     boolean mayCampaign() {
+        if (!recovers && !group.isOwnStore(storeId)) {
+            return false;
+        }
         return unsafeRecovery.admits(log.lastIndex(), log.lastTerm());
     }
 
@@ -132,6 +139,7 @@ final class Franchise {
     private void recoverUnsafely() {
         if (unsafeRecovery.isOpen() && state.leaderId != RaftState.NOBODY && mayCampaign()) {
             unsafeRecovery.close();
+            asksToBeNamed = !group.isOwnStore(storeId);
             complete();
         }
     }
@@ -142,6 +150,9 @@ final class Franchise {
      * @param heldIndex up to where it durably holds the leader's log
      */
     void onReadmission(long confirmedIndex, long heldIndex) {
+        if (confirmedIndex < group.newestIndex()) {
+            return; // a majority without this server must hold the entry that names its directory
+        }
         if (readmission.isDue(confirmedIndex, heldIndex)) {
             asksToBeNamed = !group.isOwnStore(storeId);
             if (!asksToBeNamed) {

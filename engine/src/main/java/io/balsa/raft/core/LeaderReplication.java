@@ -143,11 +143,12 @@ final class LeaderReplication {
         effects.sendHeartbeat(peers.id(row), state.currentTerm, round, prevLogIndex,
             prevLogIndex == 0 ? 0 : log.termAt(prevLogIndex), state.commitIndex);
         peers.heartbeatNs[row] = nowNs;
-        if (!peers.counts[row]
-            && electorate.reached(peers.matchIndex, peers.counts, log.persistedIndex()) >= peers.lossIndex[row]) {
+        if (!peers.counts[row]) {
             // The newest configuration tells it whether its directory has to be named.
-            effects.sendReadmission(peers.id(row), state.currentTerm,
-                Math.max(peers.lossIndex[row], group.newestIndex()));
+            final long neededIndex = Math.max(peers.lossIndex[row], group.newestIndex());
+            if (electorate.reached(peers.matchIndex, peers.counts, log.persistedIndex()) >= neededIndex) {
+                effects.sendReadmission(peers.id(row), state.currentTerm, neededIndex);
+            }
         }
     }
 

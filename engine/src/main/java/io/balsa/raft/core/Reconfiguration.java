@@ -209,6 +209,7 @@ final class Reconfiguration implements Rows.Table {
             }
             if (rounds.echoed(row) > toldAfterRound[row] || nowNs - peers.heardNs[row] >= timeoutNs) {
                 peers.followerRows &= ~(1L << row);
+                toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
             }
         }
     }

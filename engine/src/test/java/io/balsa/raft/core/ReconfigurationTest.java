@@ -197,7 +197,8 @@ class ReconfigurationTest {
     @DisplayName("a rebuilt server is readmitted with the newest configuration, which says whose directory counts")
     void aRebuiltServerMustHoldTheNewestConfiguration() {
         final Server leader = leader().hears(ack(3, 0).ofNonVoter());
-        leader.changesTo(Seats.of(1, 2, 3).with(4)).persists().hears(ack(2, 2)).forgets();
+        leader.changesTo(Seats.of(1, 2, 3).with(4)).persists().forgets();
+        leader.waits(HEARTBEAT_MS).doesNotSay("to 3: " + new Message.Readmission(1, 2, 2)).hears(ack(2, 2));
         leader.waits(HEARTBEAT_MS).saysAmongOthers("to 3: " + new Message.Readmission(1, 2, 2));
     }
 

@@ -94,6 +94,11 @@ final class Server implements Effects {
     Server wiped() {
         voter = false;
         joining = true;
+        return onAnotherDirectory();
+    }
+
+    /** Its directory is not the one that the group knows. */
+    Server onAnotherDirectory() {
         storeId = -id;
         return this;
     }

@@ -43,6 +43,18 @@ class UnsafeRecoveryTest {
     }
 
     @Test
+    @DisplayName("on a new directory it asks to be named, or it would count only until its next start")
+    void onANewDirectoryItAsksToBeNamed() {
+        final Server s1 = server(1).foundedBy(3, new HashMap<>()).onAnotherDirectory().beingRebuilt(true)
+            .recoveringUnsafely();
+        says(s1, 2, 1, 1);
+        says(s1, 3, 0, 0);
+        assertFalse(s1.core().belonging().asksToBeNamed());
+        s1.hears(append(2, TERM).entries(1, TERM)).persists();
+        assertTrue(s1.core().belonging().asksToBeNamed());
+    }
+
+    @Test
     @DisplayName("of two logs the one of the later term is better, however short")
     void theLaterTermIsBetter() {
         final Server s1 = asked(false);

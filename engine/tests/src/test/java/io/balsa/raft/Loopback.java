@@ -65,6 +65,9 @@ final class Loopback {
     final class Port implements Transport {
         @Override
         public boolean locate(int peer, String address) {
+            if (address.contains(" ")) {
+                throw new IllegalArgumentException("no address: " + address);
+            }
             located.put(peer, address);
             return peer >= 1 && peer <= ports.size();
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.Storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -156,6 +157,57 @@ class MembersTest {
         group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTER));
         group.runsFor(3_000);
         assertEquals(term, group.agent(2).status().term());
+    }
+
+    @Test
+    @DisplayName("a member that is down stays where the operator has moved it, whatever its last greeting said")
+    void anOldGreetingUndoesNoMove() {
+        final AgentGroup group = named(3);
+        group.network.port(3).at = "former";
+        runsLevel(group, 3, Membership.NEWEST_LEVEL);
+        group.runsFor(2_000);
+        assertEquals("former", members(group, 1).membership().find(3).orElseThrow().address());
+        isolate(group, 3);
+        assertEquals(new ChangeOutcome.Refused("no address: a b"), outcome(group, Change.move(3, "a b")));
+        assertInstanceOf(ChangeOutcome.Done.class, outcome(group, Change.move(3, "present")));
+        group.runsFor(2_000);
+        assertEquals("present", members(group, 1).membership().find(3).orElseThrow().address());
+    }
+
+    @Test
+    @DisplayName("a learner whose log does not name its leader yet answers no linearizable read once it is cut off")
+    void aLearnerThatIsCutOffFromAnUnnamedLeaderAnswersNoRead() {
+        final AgentGroup group = named(3);
+        for (final Change change : List.of(Change.remove(2), Change.remove(3), Change.addLearner(3, "three"))) {
+            assertInstanceOf(ChangeOutcome.Done.class, outcome(group, change));
+        }
+        AgentGroup.offer(group.agent(1), 5, LONGEST_COMMAND);
+        group.runsFor(200);
+        snapshot(group, 3); // so that no configuration there names node 2
+        group.network.port(1).loses[2][Transport.APPEND] = true;
+        group.network.port(2).loses[2][Transport.APPEND] = true;
+        assertInstanceOf(ChangeOutcome.Done.class, outcome(group, Change.add(2, "two")));
+        group.agent(1).handOver(2);
+        group.runsUntil(() -> group.agent(3).status().leaderId() == 2, "node 3 follows node 2");
+        isolate(group, 3);
+        group.runsFor(5_000);
+
+        final CompletableFuture<LookOutcome<Integer>> read = group.agent(3).look(() -> 0, Reading.ANYWHERE);
+        group.runsUntil(read::isDone, "the read ends");
+        assertInstanceOf(LookOutcome.NotReadable.class, read.join());
+    }
+
+    @Test
+    @DisplayName("a directory that is not named does not lead by its own vote: it lacks what the named one held")
+    void aDirectoryThatIsNotNamedDoesNotCampaign() {
+        final AgentGroup group = named(3);
+        group.network.cut(2, 3); // so it is not named anew
+        group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTER));
+        group.runsUntil(() -> members(group, 3).index() > 0, "it has the log");
+        group.network.heal();
+        isolate(group, 1);
+        group.runsFor(3_000);
+        assertEquals(0, group.agent(3).status().elections());
     }
 
     @Test

@@ -100,6 +100,20 @@ class TimeOfCommandsTest {
     }
 
     @Test
+    void commandsWaitForTheThirdClockWhereTwoDisagree() {
+        group.elect(1);
+        group.runsFor(500);
+        machines[3].setClock(NOON - HOUR);
+        group.winsElection(2);
+        group.network.cut(1, 2);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(2), 1, 1);
+        group.runsFor(20);
+        group.network.heal();
+        group.runsUntil(() -> answers.committed == 1, "the command is committed");
+        assertAbout(NOON, answers.lastReply);
+    }
+
+    @Test
     void commandsGoOnWhereNoFollowerTellsItsClock() {
         for (int id = 2; id <= 3; id++) {
             group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Membership.NEWEST_LEVEL));
