@@ -37,6 +37,11 @@ final class LinkFrame {
         return frame;
     }
 
+    /** Returns whether a frame has a whole header, with a port that an answer can go to. */
+    static boolean isWellFormed(DirectBuffer buffer, int offset, int length) {
+        return length >= HEADER && port(buffer, offset) >= 1 && port(buffer, offset) <= 0xFFFF;
+    }
+
     static long id(DirectBuffer buffer, int offset) {
         return buffer.getLong(offset, LITTLE_ENDIAN);
     }

@@ -312,7 +312,7 @@ public final class RequestLink implements AutoCloseable {
     }
 
     private void onFrame(DirectBuffer buffer, int offset, int length, Header header) {
-        if (length < LinkFrame.HEADER) {
+        if (!LinkFrame.isWellFormed(buffer, offset, length)) {
             return; // not of ours
         }
         final int flags = LinkFrame.flags(buffer, offset);

@@ -1,0 +1,111 @@
+package io.balsa.aeron;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.fuzz.Allocation;
+import io.balsa.raft.testkit.fuzz.Fuzzer;
+import io.balsa.raft.testkit.fuzz.Pieces;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads changed datagrams, link frames, addresses and key files. It opens no socket and looks up no name. */
+@Tag("fuzz")
+class TransportFuzzTest {
+    @Test
+    void changedDatagramsDeliverNothingAndLeaveTheSessionWorking() {
+        Fuzzer.prepared("datagrams", input -> {
+            final GatePair pair = connected();
+            return () -> {
+                Pieces.split(input).stream().filter(datagram -> datagram.length <= Envelope.MAX_LENGTH)
+                    .forEach(pair::injectAtBothEnds);
+                pair.exchange("b");
+                assertEquals(List.of("a", "re a", "b", "re b"), pair.delivered);
+                return true;
+            };
+        }).allocates(64 << 10, 256).run(List.of(Pieces.join(connected().recorded)), 300);
+    }
+
+    private static GatePair connected() {
+        final GatePair pair = new GatePair(Session.KEY_BUDGET);
+        pair.exchange("a");
+        return pair;
+    }
+
+    @Test
+    void linkFrames() {
+        final byte[] message = "a question".getBytes(UTF_8);
+        Fuzzer.of("link-frames", input -> {
+            final List<UnsafeBuffer> frames = Pieces.split(input).stream().map(UnsafeBuffer::new)
+                .filter(frame -> LinkFrame.isWellFormed(frame, 0, frame.capacity())).toList();
+            if (frames.isEmpty()) {
+                return false;
+            }
+            final LinkAssembly assembly = new LinkAssembly(new Endpoint("host", LinkFrame.port(frames.getFirst(), 0)));
+            final int delivered = frames.stream().flatMap(frame -> take(assembly, frame).stream())
+                .mapToInt(whole -> whole.length).sum();
+            assertTrue(delivered < input.length);
+            return delivered > 0;
+        }).run(List.of(Pieces.join(List.of(LinkFrame.part(1, 0, 9, message, 0, 4).byteArray(),
+            LinkFrame.part(1, 0, 9, message, 4, 6).byteArray()))), 2_000);
+    }
+
+    private static Optional<byte[]> take(LinkAssembly assembly, UnsafeBuffer frame) {
+        return assembly.onPart(LinkFrame.flags(frame, 0), frame, LinkFrame.HEADER, frame.capacity() - LinkFrame.HEADER);
+    }
+
+    @Test
+    void aMessageTakesMemoryInProportionUpToItsLimit() throws Exception {
+        Allocation.requireLinear(RequestLink.MAX_MESSAGE, length -> () -> assembled(length).orElseThrow());
+        assertEquals(Optional.empty(), assembled(RequestLink.MAX_MESSAGE + 1));
+    }
+
+    private static Optional<byte[]> assembled(int length) {
+        final LinkAssembly assembly = new LinkAssembly(new Endpoint("host", 9));
+        final byte[] message = new byte[length];
+        Optional<byte[]> whole = Optional.empty();
+        for (int at = 0; at < length; at += 1_000) {
+            whole = take(assembly, LinkFrame.part(1, 0, 9, message, at, Math.min(1_000, length - at)));
+        }
+        return whole;
+    }
+
+    @Test
+    void addresses() {
+        Fuzzer.of("addresses", input -> {
+            final Endpoint endpoint = Endpoint.parse(new String(input, UTF_8));
+            assertFalse(endpoint.toString().matches("(?s).*[|?].*"), "it would add parameters to Aeron's channel");
+            return endpoint.isNumeric();
+        }).refusal(IllegalArgumentException.class).words("[", "]", ":", "|", "?")
+            .run(Stream.of("127.0.0.1:9000", "[::1]:1").map(text -> text.getBytes(UTF_8)).toList(), 1_000);
+    }
+
+    @Test
+    void aKeyFileIsReadOrRefusedWithoutShowingTheKey(@TempDir(factory = MemoryDir.class) Path dir) {
+        final Path file = dir.resolve("key");
+        ClusterKey.parse(ClusterKeyTest.OLD).write(file);
+        Fuzzer.prepared("key-file", input -> {
+            Files.write(file, input);
+            return () -> {
+                try {
+                    return !ClusterKey.read(file).fingerprints().isEmpty();
+                } catch (IllegalArgumentException refusal) {
+                    assertFalse(refusal.getMessage().contains(ClusterKeyTest.OLD.substring(0, 12)));
+                    throw refusal;
+                }
+            };
+        }).refusal(IllegalArgumentException.class, file.toString()).words("none", ",", "#", "\n")
+            .allocates(512 << 10, 0).run(List.of(("# old\n" + ClusterKeyTest.OLD + ",none\n").getBytes(UTF_8)), 500);
+    }
+}
