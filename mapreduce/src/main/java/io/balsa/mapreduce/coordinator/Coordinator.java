@@ -24,11 +24,9 @@ import io.balsa.aeron.RequestLink;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.wire.Answer;
-import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.Request;
-import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
@@ -142,15 +140,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
     }
 
     RequestHandler handler() {
-        return (bytes, reply) -> {
-            final Request request;
-            try {
-                request = RequestCodec.decode(bytes);
-            } catch (RuntimeException e) { // whatever a decoder says of bytes that are no message: nothing is answered
-                return;
-            }
-            handle(request, answer -> reply.send(AnswerCodec.encode(answer)));
-        };
+        return new LinkRequests(this::handle);
     }
 
     /** @param then told the answer, now or later, on a thread that must not be held up */
