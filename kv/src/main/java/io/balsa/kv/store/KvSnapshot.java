@@ -137,6 +137,9 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users) imp
                     + lastSequence + " commands");
             }
             sessions.restore(client, owner, lastSequence, kept);
+            if (sessions.size() != i + 1 || lastSequence == Long.MAX_VALUE) {
+                throw in.damaged("session " + client + " is there twice, or has no next sequence number");
+            }
         }
         return sessions;
     }

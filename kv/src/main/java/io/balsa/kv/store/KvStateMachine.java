@@ -33,6 +33,7 @@ public final class KvStateMachine implements StateMachine<KvReply> {
     private final CloseSessionDecoder close = new CloseSessionDecoder();
     private final ExecuteDecoder execute = new ExecuteDecoder();
     private final AsUserDecoder asUser = new AsUserDecoder();
+    private final EntryCheck check = new EntryCheck();
     private final Sessions.Bounds bounds;
     private final HeapShare share;
     private final AtomicLong stateBytes = new AtomicLong();
@@ -85,6 +86,7 @@ public final class KvStateMachine implements StateMachine<KvReply> {
 
     @Override
     public KvReply apply(long index, long term, DirectBuffer command, int offset, int length) {
+        check.requireWhole(index, command, offset, length);
         final KvReply reply = execute(index, command, offset, Caller.ANONYMOUS);
         count();
         return reply;
@@ -119,9 +121,6 @@ public final class KvStateMachine implements StateMachine<KvReply> {
                 ? counted(sessions.close(close.wrapAndApplyHeader(command, offset, header).client(), caller.owner()))
                 : users.refusal(caller, Right.WRITE, "BALSA.CLOSE");
             case AsUserDecoder.TEMPLATE_ID -> {
-                if (!caller.isAnonymous()) {
-                    throw new IllegalStateException("entry " + index + " names two callers; rebuild this node");
-                }
                 asUser.wrapAndApplyHeader(command, offset, header);
                 yield execute(index, command, asUser.limit(), new Caller(asUser.user(), asUser.password()));
             }

@@ -11,10 +11,14 @@ import java.util.List;
 /** Reads what {@link SnapshotOutput} wrote, and trusts none of it: a length that cannot be is not allocated. */
 final class SnapshotInput {
     private static final int BUFFER_BYTES = 64 << 10;
+    /** Most changes of users are shorter, and any client may send one to be parsed. */
+    private static final int FIRST_BYTES = 256;
+    /** An array is at most this many times as long as what was read so far. */
+    private static final int GROWTH = 16;
     private static final String REMEDY = "; restore another snapshot, or this one from a sound copy";
 
     private final InputStream in;
-    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private byte[] buffer = new byte[FIRST_BYTES];
     private int next;
     private int limit;
     /** How many bytes were read before those in the buffer. */
@@ -90,7 +94,7 @@ final class SnapshotInput {
 
     private KvReply values() throws IOException {
         final int count = count("values of one reply", Limits.ARGUMENTS);
-        final List<byte[]> values = new ArrayList<>(count);
+        final List<byte[]> values = new ArrayList<>(believed(count));
         for (int i = 0; i < count; i++) {
             values.add(value());
         }
@@ -116,18 +120,25 @@ final class SnapshotInput {
     }
 
     private byte[] raw(int length) throws IOException {
-        final byte[] bytes = new byte[length];
+        byte[] bytes = new byte[believed(length)];
         int copied = 0;
         while (copied < length) {
             if (next == limit && !fill()) {
                 throw endsEarly();
             }
             final int part = Math.min(length - copied, limit - next);
+            if (copied + part > bytes.length) {
+                bytes = Arrays.copyOf(bytes, believed(length));
+            }
             System.arraycopy(buffer, next, bytes, copied, part);
             copied += part;
             next += part;
         }
         return bytes;
+    }
+
+    private int believed(int announced) {
+        return (int) Math.min(announced, GROWTH * (before + limit));
     }
 
     private byte part() throws IOException {
@@ -138,6 +149,9 @@ final class SnapshotInput {
     }
 
     private boolean fill() throws IOException {
+        if (before + limit >= FIRST_BYTES && buffer.length == FIRST_BYTES) {
+            buffer = new byte[BUFFER_BYTES];
+        }
         before += limit;
         next = 0;
         limit = Math.max(0, in.read(buffer, 0, buffer.length));

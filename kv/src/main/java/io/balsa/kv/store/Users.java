@@ -96,7 +96,7 @@ public final class Users {
                 + "' command");
     }
 
-    /** Returns the users after a change, or these where the change was made for another version. */
+    /** Returns the users after a change, or these where the change was made for another version or is impossible. */
     Users after(UsersChange change) {
         if (change.version() != version) {
             return this;
@@ -104,7 +104,9 @@ public final class Users {
         final Map<String, User> next = new TreeMap<>(byName);
         change.deleted().forEach(next::remove);
         change.set().forEach(user -> next.put(user.name(), user));
-        return new Users(version + 1, next.values());
+        final boolean canBeRestored =
+            next.size() <= MOST && next.values().stream().mapToLong(User::id).distinct().count() == next.size();
+        return canBeRestored ? new Users(version + 1, next.values()) : this;
     }
 
     /** Tells whether these users are as a change wants them. */

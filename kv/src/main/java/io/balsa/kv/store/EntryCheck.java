@@ -1,0 +1,92 @@
+package io.balsa.kv.store;
+
+import java.nio.ByteOrder;
+
+import io.balsa.kv.wire.AsUserDecoder;
+import io.balsa.kv.wire.ChangeUsersDecoder;
+import io.balsa.kv.wire.CloseSessionDecoder;
+import io.balsa.kv.wire.ExecuteDecoder;
+import io.balsa.kv.wire.MessageHeaderDecoder;
+import io.balsa.kv.wire.OpCode;
+import org.agrona.DirectBuffer;
+
+/**
+ * Checks that an entry holds a whole command before any of it is executed. The generated decoders would read on into
+ * the next entry, which differs from node to node, and allocate by any length. Makes no garbage; for one thread.
+ */
+final class EntryCheck {
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final ExecuteDecoder execute = new ExecuteDecoder();
+    private long index;
+    private int end;
+
+    /** Throws an {@link IllegalStateException} for a damaged command or an unknown operation. */
+    void requireWhole(long entryIndex, DirectBuffer entry, int offset, int length) {
+        index = entryIndex;
+        end = offset + length;
+        int at = behindBlock(entry, offset);
+        if (header.templateId() == AsUserDecoder.TEMPLATE_ID) {
+            require(header.blockLength() >= AsUserDecoder.BLOCK_LENGTH);
+            at = behindBlock(entry, at);
+            require(header.templateId() != AsUserDecoder.TEMPLATE_ID);
+        }
+        switch (header.templateId()) {
+            case ExecuteDecoder.TEMPLATE_ID -> requireArguments(entry, at);
+            case CloseSessionDecoder.TEMPLATE_ID -> require(header.blockLength() >= CloseSessionDecoder.BLOCK_LENGTH);
+            case ChangeUsersDecoder.TEMPLATE_ID -> behindBytes(entry, at);
+            default -> {
+                // it has no fields, or the state machine refuses its kind
+            }
+        }
+    }
+
+    private void requireArguments(DirectBuffer entry, int group) {
+        require(header.blockLength() >= ExecuteDecoder.BLOCK_LENGTH);
+        int at = behind(group, ExecuteDecoder.ArgumentsDecoder.HEADER_SIZE);
+        final ExecuteDecoder.ArgumentsDecoder arguments =
+            execute.wrap(entry, group - header.blockLength(), header.blockLength(), header.version()).arguments();
+        final int count = arguments.count();
+        require(count <= Limits.ARGUMENTS && switch (operation()) {
+            case EXISTS, MGET, DEL -> true;
+            case GET, STRLEN, INCRBY -> count >= 1;
+            case SET, APPEND, CASABSENT -> count >= 2;
+            case CAS -> count >= 3;
+            case MSET -> count % 2 == 0;
+            case NULL_VAL -> throw new IllegalStateException("entry " + index + " holds operation " + execute.opRaw()
+                + ", which this version does not know; upgrade this node");
+        });
+        for (int i = 0; i < count; i++) {
+            at = behindBytes(entry, behind(at, arguments.actingBlockLength()));
+        }
+    }
+
+    private OpCode operation() {
+        try {
+            return execute.op();
+        } catch (IllegalArgumentException unknown) {
+            return OpCode.NULL_VAL;
+        }
+    }
+
+    private int behindBlock(DirectBuffer entry, int at) {
+        final int block = behind(at, MessageHeaderDecoder.ENCODED_LENGTH);
+        return behind(block, header.wrap(entry, at).blockLength());
+    }
+
+    private int behindBytes(DirectBuffer entry, int at) {
+        final int bytes = behind(at, Integer.BYTES);
+        return behind(bytes, entry.getInt(at, ByteOrder.LITTLE_ENDIAN));
+    }
+
+    private int behind(int at, int length) {
+        require(length >= 0 && length <= end - at);
+        return at + length;
+    }
+
+    private void require(boolean holds) {
+        if (!holds) {
+            throw new IllegalStateException("entry " + index + " holds a damaged command; rebuild this node, or "
+                + "restore a backup if all nodes stop here");
+        }
+    }
+}
