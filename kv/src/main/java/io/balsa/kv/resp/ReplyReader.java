@@ -50,6 +50,9 @@ final class ReplyReader {
                     ReferenceCountUtil.release(part);
                 }
                 if (reply != null) {
+                    if (values != null) {
+                        throw new ProtocolException("an array that holds something else than strings");
+                    }
                     return reply;
                 }
             }

@@ -63,7 +63,11 @@ final class RespDecoder {
         for (Object left = channel.readInbound(); left != null; left = channel.readInbound()) {
             ReferenceCountUtil.release(left);
         }
-        channel.finishAndReleaseAll();
+        try {
+            channel.finishAndReleaseAll();
+        } catch (CodecException unwanted) {
+            // Netty decodes the remaining bytes once more as it closes, and releases them all the same
+        }
     }
 
     private static String reason(CodecException e) {

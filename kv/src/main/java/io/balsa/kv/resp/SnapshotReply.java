@@ -86,6 +86,6 @@ public record SnapshotReply(Snapshot snapshot, long clusterId, SortedSet<Integer
     }
 
     private static String text(byte[] word) {
-        return new String(word, StandardCharsets.US_ASCII);
+        return word == null ? "" : new String(word, StandardCharsets.US_ASCII);
     }
 }

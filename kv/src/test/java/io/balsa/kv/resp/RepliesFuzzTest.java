@@ -1,0 +1,92 @@
+package io.balsa.kv.resp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+import io.balsa.kv.store.Commands;
+import io.balsa.kv.store.KvReply;
+import io.balsa.kv.store.Limits;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.testkit.fuzz.Allocation;
+import io.balsa.raft.testkit.fuzz.Fuzzer;
+import io.balsa.raft.testkit.fuzz.Pieces;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Reads changed replies, and replies at their limits, as a client or a forwarding node does. */
+@Tag("fuzz")
+class RepliesFuzzTest {
+    @Test
+    void replies() {
+        Fuzzer.of("resp-replies", input -> !read(new ByteArrayInputStream(input)).isEmpty())
+            .refusal(ProtocolException.class).words("\r\n", "*", "$", "-", "*1\r\n", "$-1\r\n")
+            .allocates(256 << 10, 128)
+            .run(Stream.of("+OK\r\n+PONG\r\n", ":-12\r\n", "$5\r\nva\r\nl\r\n", "-DISKFULL OOM no room\r\n",
+                "*3\r\n$1\r\na\r\n$-1\r\n$0\r\n\r\n*0\r\n").map(Commands::bytes).toList(), 1_000);
+    }
+
+    /** An empty piece stands for an absent value. */
+    @Test
+    void theAnnouncementOfASnapshot() {
+        final Membership members = new Membership(2, List.of(new Membership.Member(1, true, false, false, 5, "a:1")));
+        final KvReply sample = new SnapshotReply(new Snapshot(7, 2, -3, 4, 100), 9, new TreeSet<>(List.of(1, 2)),
+            Optional.of(new Membership.Entry(2, members))).words();
+        Fuzzer.of("snapshot-reply", input -> {
+            final SnapshotReply reply =
+                SnapshotReply.of(Pieces.split(input).stream().map(word -> word.length == 0 ? null : word).toList());
+            assertEquals(reply, SnapshotReply.of(((KvReply.Values) reply.words()).values()));
+            return true;
+        }).refusal(IllegalArgumentException.class).refusal(RaftException.class, "the members of this group")
+            .allocates(64 << 10, 128).run(List.of(Pieces.join(((KvReply.Values) sample).values())), 2_000);
+    }
+
+    @Test
+    void aReplyPastALimitIsRefusedBeforeTheRestIsRead() {
+        final String rest = "a".repeat(1 << 20);
+        for (final String begun : List.of("$" + (Limits.REPLY_BYTES + 1) + "\r\n", "*1048577\r\n", "*1\r\n*1\r\n",
+            "*2\r\n:1\r\n$" + rest.length() + "\r\n", "+")) {
+            final ByteArrayInputStream in = new ByteArrayInputStream(Commands.bytes(begun + rest));
+            assertThrows(ProtocolException.class, () -> read(in), begun);
+            assertTrue(rest.length() - in.available() <= 96 << 10, begun);
+        }
+    }
+
+    @Test
+    void aLongValueTakesMemoryInProportion() throws Exception {
+        Allocation.requireLinear(4 << 20, length -> {
+            final String value = "0123456789".repeat(length / 10);
+            final byte[] reply = Commands.bytes("$" + value.length() + "\r\n" + value + "\r\n");
+            return () -> {
+                assertEquals(List.of(Commands.bulk(value)), read(new ByteArrayInputStream(reply)));
+                return null;
+            };
+        });
+    }
+
+    private static List<KvReply> read(InputStream in) throws IOException {
+        final ReplyReader reader = new ReplyReader(in);
+        final List<KvReply> replies = new ArrayList<>();
+        try {
+            while (true) {
+                replies.add(reader.next());
+            }
+        } catch (EOFException closed) {
+            return replies;
+        } finally {
+            reader.close();
+        }
+    }
+}
