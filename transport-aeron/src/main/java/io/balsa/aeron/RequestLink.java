@@ -317,10 +317,15 @@ public final class RequestLink implements AutoCloseable {
         }
         final int flags = LinkFrame.flags(buffer, offset);
         final LinkAssembly assembly = assemblies.computeIfAbsent(header.sessionId(),
-            session -> new LinkAssembly(new Endpoint(Endpoint.parse(((Image) header.context()).sourceIdentity()).host(),
-                LinkFrame.port(buffer, offset))));
+            session -> new LinkAssembly(new Endpoint(sourceHost(header), LinkFrame.port(buffer, offset))));
         assembly.onPart(flags, buffer, offset + LinkFrame.HEADER, length - LinkFrame.HEADER)
             .ifPresent(message -> onMessage(LinkFrame.id(buffer, offset), flags, assembly.sender(), message));
+    }
+
+    /** Aeron's name of a source is no {@link Endpoint}: it has IPv6 without brackets, and its port may be 0. */
+    private static String sourceHost(Header header) {
+        final String source = ((Image) header.context()).sourceIdentity();
+        return source.substring(0, source.lastIndexOf(':'));
     }
 
     private void onMessage(long id, int flags, Endpoint sender, byte[] message) {

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,8 @@ import io.balsa.raft.spi.TransportException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class RequestLinkTest {
@@ -46,6 +50,17 @@ final class RequestLinkTest {
             for (int i = 0; i < 100; i++) {
                 assertEquals("re: " + i, text(ask(client, server.address(), bytes("" + i))));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void questionsOverIpv6AreAnswered(boolean sealed) throws Exception {
+        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null, "no IPv6 here");
+        final Optional<ClusterKey> key = sealed ? Optional.of(ClusterKey.generate()) : Optional.empty();
+        try (RequestLink server = RequestLink.open("::1", RequestLink.ANY_PORT, dir, key, ECHO);
+             RequestLink client = RequestLink.open("::1", RequestLink.ANY_PORT, dir, key, RequestHandler.NONE)) {
+            assertEquals("q", text(ask(client, server.address(), bytes("q"))));
         }
     }
 
