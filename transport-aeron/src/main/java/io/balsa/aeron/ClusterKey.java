@@ -2,6 +2,7 @@ package io.balsa.aeron;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -35,6 +36,8 @@ public final class ClusterKey {
     private static final int KEY_BYTES = 32;
     private static final int FINGERPRINT_BYTES = 4;
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
+    /** Shorter than a key, since a path has repeated slashes merged. */
+    private static final Pattern KEY_IN_PATH = Pattern.compile("[A-Za-z0-9+/]{36}=(?![A-Za-z0-9/])");
     private static final Pattern SEPARATOR = Pattern.compile("#.*|[\\s,]");
 
     private final List<String> entries;
@@ -83,7 +86,7 @@ public final class ClusterKey {
      * @throws IllegalArgumentException when the file is unreadable, is open to other users, or holds something else
      */
     public static ClusterKey read(Path file) {
-        if (KEY.matcher(file.toString()).lookingAt()) { // every other message would show it
+        if (KEY_IN_PATH.matcher(file.toString()).find() && !Files.exists(file)) { // every other message would show it
             throw new IllegalArgumentException("a cluster key stands where the name of its file belongs; put the key "
                 + "into a file or into " + VARIABLE);
         }

@@ -71,6 +71,20 @@ class ClusterKeyTest {
         assertTrue(ClusterKey.parse(OLD + ",none").toString().matches("ClusterKey\\[[0-9a-f]{8},none]"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"none,%sAAA=", "%sAAA=,none", "%s//A=", " %sAAA=", "# a comment\n%sAAA=\n", "'%sAAA='"})
+    void aKeyInThePlaceOfAFileNameIsNeverShown(String form) {
+        assertRefused("where the name of its file belongs", () -> ClusterKey.fromEnvironment(
+            Map.of(ClusterKey.FILE_VARIABLE, form.formatted(OLD.substring(0, 40)))));
+    }
+
+    @Test
+    void aFileWhoseNameResemblesAKeyIsRead() {
+        final Path file = dir.resolve(NEW);
+        ClusterKey.parse(OLD).write(file);
+        assertEquals(ClusterKey.parse(OLD), ClusterKey.read(file));
+    }
+
     @Test
     void anExportedKeyReplacesTheInheritedOne() {
         final Map<String, String> environment = new HashMap<>(Map.of(ClusterKey.FILE_VARIABLE, "other"));
