@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 
 import io.balsa.raft.spi.TransportException;
@@ -13,6 +16,9 @@ import org.agrona.IoUtil;
 
 /** Where the driver's files go: in memory if there is room, else on the node's own disk with a warning. */
 record BufferDirectory(Path path, BufferPlan plan, String description) {
+    /** Where Aeron puts what it sends, and what it receives. */
+    static final List<String> LOG_FOLDERS = List.of("publications", "images");
+
     /**
      * Removes what a killed run of the same node left, then looks for room. The node's port must be known to be free:
      * a live process with the same cluster, node and port would lose its files.
@@ -49,10 +55,17 @@ record BufferDirectory(Path path, BufferPlan plan, String description) {
             + shortage + "; enlarge it (docker: --shm-size)");
     }
 
-    /** Keeps other users of this host from reading frames. The files in it are made later. */
+    /**
+     * Keeps other users of this host from reading frames, whose files are made later. Each folder needs the mode: a
+     * process that has entered one while the driver started is past the parent's check.
+     */
     void restrictToOwner() throws IOException {
         if (Files.getFileAttributeView(path, PosixFileAttributeView.class) != null) {
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            final Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
+            Files.setPosixFilePermissions(path, ownerOnly);
+            for (final String folder : LOG_FOLDERS) {
+                Files.setPosixFilePermissions(path.resolve(folder), ownerOnly);
+            }
         }
     }
 

@@ -3,7 +3,6 @@ package io.balsa.aeron;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -12,15 +11,12 @@ import java.util.function.Consumer;
  * folders no peer that comes, moves or restarts would get any. Loop thread only.
  */
 final class RemovedFolders {
-    /** Where Aeron puts what it sends, and what it receives. */
-    private static final List<String> OF_LOGS = List.of("publications", "images");
-
     private final BufferDirectory directory;
     private final Consumer<String> operator;
     private boolean suspected;
     private boolean toldOfFailure;
 
-    /** @param operator takes a line without keeping the loop waiting */
+    /** Reports to {@code operator}, which must take a line without keeping the loop waiting. */
     RemovedFolders(BufferDirectory directory, Consumer<String> operator) {
         this.directory = directory;
         this.operator = operator;
@@ -36,7 +32,7 @@ final class RemovedFolders {
         if (suspected) {
             suspected = false;
             final Path path = directory.path();
-            if (OF_LOGS.stream().anyMatch(folder -> Files.notExists(path.resolve(folder)))) {
+            if (BufferDirectory.LOG_FOLDERS.stream().anyMatch(folder -> Files.notExists(path.resolve(folder)))) {
                 makeAgain(path);
             }
         }
@@ -45,7 +41,7 @@ final class RemovedFolders {
     private void makeAgain(Path path) {
         final String removed = "somebody removed the network buffers of this node in " + path;
         try {
-            for (final String folder : OF_LOGS) {
+            for (final String folder : BufferDirectory.LOG_FOLDERS) {
                 Files.createDirectories(path.resolve(folder));
             }
             directory.restrictToOwner();

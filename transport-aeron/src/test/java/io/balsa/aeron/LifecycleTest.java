@@ -89,6 +89,17 @@ class LifecycleTest {
     }
 
     @Test
+    void everyFolderOfTheBuffersIsPrivate() throws IOException {
+        final AeronTransport transport = AeronTransport.open(config(Loopback.members(1)));
+        try (transport; Stream<Path> all = Files.walk(leftovers().get(0))) {
+            for (final Path folder : all.filter(Files::isDirectory).toList()) {
+                assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(folder)),
+                    folder.toString());
+            }
+        }
+    }
+
+    @Test
     void closeRemovesTheDirectoryAndFreesThePort() throws IOException {
         final Map<Integer, Endpoint> members = Loopback.members(1);
         final AeronTransport transport = AeronTransport.open(config(members));
