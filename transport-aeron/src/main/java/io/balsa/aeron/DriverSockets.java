@@ -1,7 +1,9 @@
 package io.balsa.aeron;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -51,6 +53,15 @@ final class DriverSockets {
         return null;
     }
 
+    /** Sends a datagram, or returns 0. Aeron's own send keeps an error record for each address that it fails on. */
+    static int sendQuietly(DatagramChannel socket, ByteBuffer datagram, InetSocketAddress to) {
+        try {
+            return socket.send(datagram, to);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
     private final class Listening extends ReceiveChannelEndpoint {
         private final Function<ByteBuffer, InetSocketAddress> socket = super::receive;
         private final Gate gate;
@@ -58,7 +69,8 @@ final class DriverSockets {
         Listening(UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status,
                   MediaDriver.Context driver) {
             super(channel, dispatcher, status, driver);
-            gate = gates.listeningAt(channel.remoteData(), super::sendTo);
+            gate = gates.listeningAt(channel.remoteData(), super::sendTo,
+                (datagram, to) -> sendQuietly(sendDatagramChannel, datagram, to));
         }
 
         @Override

@@ -27,8 +27,8 @@ final class Gates {
             : new Gate.Unsealed(wire, drops);
     }
 
-    Gate listeningAt(InetSocketAddress bound, Gate.Wire wire) {
-        return context.isPresent() ? new Responder(context.get(), wire, ports.own(bound), acceptsUnsealed)
+    Gate listeningAt(InetSocketAddress bound, Gate.Wire wire, Gate.Wire quietWire) {
+        return context.isPresent() ? new Responder(context.get(), wire, quietWire, ports.own(bound), acceptsUnsealed)
             : new Gate.Unsealed(wire, drops);
     }
 

@@ -20,6 +20,8 @@ final class Responder implements Gate {
 
     private final SealContext context;
     private final Wire wire;
+    /** Carries challenges, and must keep its failures to itself: a recorded HELLO can name any source. */
+    private final Wire quietWire;
     private final PortName name;
     private final boolean acceptsUnsealed;
     private final Handshake.Nonce incarnation;
@@ -41,9 +43,10 @@ final class Responder implements Gate {
         }
     }
 
-    Responder(SealContext context, Wire wire, PortName name, boolean acceptsUnsealed) {
+    Responder(SealContext context, Wire wire, Wire quietWire, PortName name, boolean acceptsUnsealed) {
         this.context = context;
         this.wire = wire;
+        this.quietWire = quietWire;
         this.name = name;
         this.acceptsUnsealed = acceptsUnsealed;
         incarnation = Handshake.Nonce.draw(context.random());
@@ -105,8 +108,9 @@ final class Responder implements Gate {
             if (key.hasSigned(received)) {
                 final Handshake handshake = Handshake.read(received);
                 if (Envelope.kind(received) == Envelope.HELLO) {
-                    wire.write(key.sign(new Handshake(handshake.session(), handshake.initiator(), incarnation, nowNs,
-                        name), Envelope.CHALLENGE), from);
+                    final Handshake challenge =
+                        new Handshake(handshake.session(), handshake.initiator(), incarnation, nowNs, name);
+                    quietWire.write(key.sign(challenge, Envelope.CHALLENGE), from);
                 } else {
                     onConfirm(key, handshake, from, nowNs);
                 }

@@ -26,6 +26,7 @@ final class GatePair {
     final List<String> delivered = new ArrayList<>();
     final ArrayDeque<byte[]> inFlight = new ArrayDeque<>();
     Predicate<byte[]> socketTakes = datagram -> true;
+    Gate.Wire quietWire = this::write;
     Initiator initiator;
     Responder responder;
     private final SplittableRandom random = new SplittableRandom(1);
@@ -43,7 +44,7 @@ final class GatePair {
     }
 
     void restartResponder(String key, PortName name) {
-        responder = new Responder(context(key), this::write, name, false);
+        responder = new Responder(context(key), this::write, quietWire, name, false);
     }
 
     int send(String text) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -97,6 +98,21 @@ class GatesTest {
         assertEquals(List.of("a", "re a"), pair.delivered);
         pair.settle();
         assertEquals(List.of("a", "re a", "b"), pair.delivered);
+    }
+
+    @Test
+    void aRecordedHelloWhoseSourceCannotBeAnsweredLeavesNoTrace() throws IOException {
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            final InetSocketAddress portZero = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+            socket.bind(portZero);
+            pair.quietWire = (datagram, to) -> DriverSockets.sendQuietly(socket, datagram, to);
+            pair.restartResponder(OLD, PortName.LINK);
+            pair.send("a");
+            pair.inject(pair.responder, pair.inFlight.remove(), portZero);
+            assertEquals(0, pair.inFlight.size(), "the challenge took the wire that reports errors");
+            assertEquals(0, pair.responder.sessions());
+            assertEquals(List.of(), pair.log);
+        }
     }
 
     @Test
