@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.aeron.ClusterKey;
+
 /**
  * How this very program is started again, with its JVM, the options and the jar.
  *
@@ -43,9 +45,9 @@ record OwnProgram(List<String> java, Map<String, String> environment) {
     String line(List<String> arguments) {
         final String launcher = environment.get(LAUNCHER);
         if (launcher == null) {
-            return ShellWords.line(words(arguments));
+            return keySetting() + ShellWords.line(words(arguments));
         }
-        final StringBuilder line = new StringBuilder();
+        final StringBuilder line = new StringBuilder(keySetting());
         for (final String name : SETTINGS) {
             final String value = environment.getOrDefault(name, "");
             if (!value.isEmpty()) {
@@ -53,5 +55,18 @@ record OwnProgram(List<String> java, Map<String, String> environment) {
             }
         }
         return line.append(ShellWords.quoted(launcher)).append(' ').append(ShellWords.line(arguments)).toString();
+    }
+
+    /**
+     * Repeats where the cluster key comes from, without showing it. A shell that lacks the key's variable passes an
+     * empty one, which is refused.
+     */
+    private String keySetting() {
+        final String file = environment.get(ClusterKey.FILE_VARIABLE);
+        if (file != null) {
+            return ClusterKey.FILE_VARIABLE + "=" + ShellWords.quoted(Path.of(file).toAbsolutePath().toString()) + " ";
+        }
+        final String name = ClusterKey.VARIABLE;
+        return environment.containsKey(name) ? name + "=\"$" + name + "\" " : "";
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.kv.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -27,6 +28,19 @@ final class ShellWordsTest {
         assertEquals(List.of("-Xmx1g -Da='b'"), read(shell, program.line(List.of("BALSA_OPTS"))));
         final OwnProgram plain = new OwnProgram(List.of("printf", "%s\n"), Map.of("BALSA_OPTS", "-Xmx1g"));
         assertEquals(ODD, read(shell, plain.line(ODD)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sh", "bash"})
+    void theLineOfAProgramDemandsItsClusterKeyWithoutShowingIt(String shell) throws Exception {
+        final OwnProgram withFile =
+            new OwnProgram(List.of(), Map.of("BALSA_LAUNCHER", "printenv", "BALSA_CLUSTER_KEY_FILE", "my key"));
+        assertEquals(List.of(Path.of("my key").toAbsolutePath().toString()),
+            read(shell, withFile.line(List.of("BALSA_CLUSTER_KEY_FILE"))));
+        final String line = new OwnProgram(List.of("printenv"), Map.of("BALSA_CLUSTER_KEY", "secret"))
+            .line(List.of("BALSA_CLUSTER_KEY"));
+        assertEquals(List.of(""), read(shell, "unset BALSA_CLUSTER_KEY; " + line));
+        assertEquals(List.of("given"), read(shell, "BALSA_CLUSTER_KEY=given; " + line));
     }
 
     private static List<String> read(String shell, String line) throws Exception {
