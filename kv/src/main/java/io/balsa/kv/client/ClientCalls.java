@@ -13,6 +13,7 @@ import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.NotLeaderException;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Decimal;
@@ -45,6 +46,7 @@ public final class ClientCalls implements AutoCloseable {
     private final KnownNodes nodes;
     private final Exchange exchange;
     private final Connector connector;
+    private final boolean needsLeader;
     private final Duration timeout;
     private HostPort next;
     /** Where to connect next; null: to {@link #next}. */
@@ -57,10 +59,11 @@ public final class ClientCalls implements AutoCloseable {
     private long lastAnswerNs;
 
     public ClientCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
-        this(new KnownNodes(nodes), timeout, connector, ClientCalls::ask);
+        this(new KnownNodes(nodes), timeout, connector, ClientCalls::ask, true);
     }
 
-    private ClientCalls(KnownNodes nodes, Duration timeout, Connector connector, Exchange exchange) {
+    private ClientCalls(KnownNodes nodes, Duration timeout, Connector connector, Exchange exchange,
+                        boolean needsLeader) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
@@ -68,12 +71,13 @@ public final class ClientCalls implements AutoCloseable {
         this.timeout = timeout;
         this.exchange = exchange;
         this.connector = connector;
+        this.needsLeader = needsLeader;
         this.next = nodes.first();
     }
 
-    /** Returns calls to the same group that have a connection of their own. */
+    /** Returns calls to any member of the same group, which have a connection of their own. */
     ClientCalls sibling(Exchange itsExchange) {
-        return new ClientCalls(nodes, timeout, connector, itsExchange);
+        return new ClientCalls(nodes, timeout, connector, itsExchange, false);
     }
 
     private static KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
@@ -240,8 +244,9 @@ public final class ClientCalls implements AutoCloseable {
             boolean sent = false;
             try {
                 if (connection == null) {
-                    connection =
-                        connector.open(address, Math.min(deadlineNs, System.nanoTime() + patienceNs), deadlineNs);
+                    final long answerByNs = Math.min(deadlineNs, System.nanoTime() + patienceNs);
+                    connection = needsLeader ? connector.openAtLeader(address, answerByNs, deadlineNs)
+                        : connector.open(address, answerByNs, deadlineNs);
                 }
                 final long startNs = System.nanoTime();
                 final long untilNs = Math.min(deadlineNs, startNs + patienceNs);
@@ -250,6 +255,8 @@ public final class ClientCalls implements AutoCloseable {
                 lastAnswerNs = System.nanoTime() - startNs;
                 refreshNodes(address, !(reply instanceof KvReply.Failure));
                 return understood(reply, address);
+            } catch (NotLeaderException e) {
+                return understood(e.reply(), address);
             } catch (IOException e) {
                 if (e instanceof SocketTimeoutException) {
                     patienceNs *= 2; // the whole group may be slow: who asks again too soon makes it slower

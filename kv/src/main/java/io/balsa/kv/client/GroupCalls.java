@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.NotLeaderException;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.KvReply;
 
@@ -86,12 +87,14 @@ public final class GroupCalls {
         private KvReply ask(HostPort node) {
             boolean sent = false;
             final long nowNs = System.nanoTime();
-            try (RespConnection connection = connector.open(node, Math.min(deadlineNs, nowNs + CONNECT_NS),
+            try (RespConnection connection = connector.openAtLeader(node, Math.min(deadlineNs, nowNs + CONNECT_NS),
                 Math.min(deadlineNs, nowNs + PATIENCE_NS))) {
                 connection.send(words);
                 sent = true;
                 connection.flush();
                 return connection.receive(Math.min(deadlineNs, nowNs + PATIENCE_NS));
+            } catch (NotLeaderException e) {
+                return e.reply();
             } catch (IOException e) {
                 if (denials.isFinal(node, e, nodes)) {
                     throw denied(node + ": " + e.getMessage());

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 
 import io.balsa.aeron.ClusterKey;
@@ -44,15 +45,25 @@ public record Connector(Optional<TlsContext> tls, Login login) {
     /**
      * Connects and logs in.
      *
-     * @param answerByNs when the node must have given a first answer
-     * @param loginByNs  when it must have checked a password, which is slow on purpose
+     * @param answerByNs when the node must have given a first answer; each further round trip may take as long again
+     * @param loginByNs  when all must be done, including the check of a password, which is slow on purpose
      * @throws DeniedException when a certificate, the password or the key is refused
      */
     public RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
+        return open(address, answerByNs, loginByNs, false);
+    }
+
+    private RespConnection open(HostPort address, long answerByNs, long loginByNs, boolean wantsLeader)
+        throws IOException {
+        final long patienceNs = answerByNs - System.nanoTime();
+        final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + patienceNs);
         try {
             final RespConnection connection = new RespConnection(address, tls, answerByNs);
             try {
-                requireOk(address, connection.ask(answerByNs, "BALSA.DIRECT"));
+                requireOk(address, connection.ask(nextAnswerByNs.getAsLong(), "BALSA.DIRECT"));
+                if (wantsLeader && login instanceof Login.Password) {
+                    requireLeader(connection, nextAnswerByNs.getAsLong());
+                }
                 switch (login) {
                     case Login.None none -> {
                         // the node says so at the first request if it wants more
@@ -60,7 +71,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                     case Login.Password(String user, String password) ->
                         requireOk(address, connection.ask(Math.min(loginByNs, answerByNs + LONGEST_LOGIN_NS),
                             "AUTH", user, password));
-                    case Login.Key(ClusterKey key) -> prove(key, connection, address, answerByNs);
+                    case Login.Key(ClusterKey key) -> prove(key, connection, address, nextAnswerByNs);
                 }
                 return connection;
             } catch (IOException e) {
@@ -72,10 +83,28 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         }
     }
 
-    private static void prove(ClusterKey key, RespConnection connection, HostPort address, long deadlineNs)
+    /**
+     * Connects and logs in for a request that only the leader answers.
+     *
+     * @throws NotLeaderException where a follower would check a password, only to send the client on to a second check
+     */
+    public RespConnection openAtLeader(HostPort address, long answerByNs, long loginByNs) throws IOException {
+        return open(address, answerByNs, loginByNs, true);
+    }
+
+    /** Asks the one question for the leader that needs no login. */
+    private static void requireLeader(RespConnection connection, long deadlineNs) throws IOException {
+        if (connection.ask(deadlineNs, "BALSA.USERS") instanceof KvReply.Failure(KvReply.Code code, String leader)
+            && code == KvReply.Code.NOTLEADER && !leader.equals("?")) {
+            throw new NotLeaderException(leader);
+        }
+    }
+
+    private static void prove(ClusterKey key, RespConnection connection, HostPort address, LongSupplier answerByNs)
         throws IOException {
-        if (connection.ask(deadlineNs, "BALSA.KEY") instanceof KvReply.Bulk(byte[] challenge) && challenge != null) {
-            requireOk(address, connection.ask(deadlineNs, "BALSA.KEY",
+        if (connection.ask(answerByNs.getAsLong(), "BALSA.KEY") instanceof KvReply.Bulk(byte[] challenge)
+            && challenge != null) {
+            requireOk(address, connection.ask(answerByNs.getAsLong(), "BALSA.KEY",
                 new String(KeyProof.of(key, challenge, connection.serverKey()), US_ASCII)));
             connection.provedKey();
         }

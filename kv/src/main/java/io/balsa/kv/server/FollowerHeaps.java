@@ -22,6 +22,7 @@ import io.balsa.raft.core.Role;
  */
 final class FollowerHeaps {
     private static final long PATIENCE_NS = Duration.ofSeconds(1).toNanos();
+    private static final long LOGIN_NS = Duration.ofSeconds(5).toNanos();
     private static final List<byte[]> STATUS = List.of("BALSA.STATUS".getBytes(StandardCharsets.US_ASCII));
 
     private final Replica replica;
@@ -62,11 +63,13 @@ final class FollowerHeaps {
     }
 
     private OptionalLong limitOf(String address) {
-        final long deadlineNs = System.nanoTime() + PATIENCE_NS;
-        try (RespConnection connection = connector.open(HostPort.parse(address), deadlineNs)) {
+        final long nowNs = System.nanoTime();
+        try (RespConnection connection =
+            connector.open(HostPort.parse(address), nowNs + PATIENCE_NS, nowNs + LOGIN_NS)) {
             connection.send(STATUS);
             connection.flush();
-            return connection.receive(deadlineNs) instanceof KvReply.Bulk(byte[] json) && json != null
+            final KvReply reply = connection.receive(System.nanoTime() + PATIENCE_NS);
+            return reply instanceof KvReply.Bulk(byte[] json) && json != null
                 ? OptionalLong.of(StatusText.stateLimitIn(new String(json, StandardCharsets.UTF_8)))
                 : OptionalLong.empty();
         } catch (IOException | JsonParseException notThere) {

@@ -65,17 +65,18 @@ final class RemoteRoute implements Route {
      *
      * @param machine     knows about how long an answer will be
      * @param stillLeads  whether the node over there is still believed to lead
-     * @param connectByNs when to give up connecting, by {@link System#nanoTime}
+     * @param connectByNs when to give up a node that is silent, by {@link System#nanoTime}
+     * @param loginByNs   when to give up one that answers
      */
     RemoteRoute(Upstreams upstreams, HostPort address, KvStateMachine machine, BooleanSupplier stillLeads,
-                long connectByNs)
+                long connectByNs, long loginByNs)
         throws IOException {
         this.upstreams = upstreams;
         this.address = address;
         this.stillLeads = stillLeads;
         this.machine = machine;
         this.room = upstreams.replies();
-        this.connection = upstreams.borrow(address, connectByNs);
+        this.connection = upstreams.borrow(address, connectByNs, loginByNs);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class Router {
         return gate;
     }
 
-    /** Tells whether this node has had the leader's users at some time since its start. */
+    /** Tells whether this node has learnt the users since its start, from its directory or from a leader. */
     boolean usersAreConfirmed() {
         return usersAreConfirmed;
     }
@@ -95,7 +95,7 @@ final class Router {
         try {
             return Optional.of(new RemoteRoute(upstreams, address.get(), machine,
                 () -> status(STATUS_AGE_NS).leaderId() == leader,
-                Math.min(deadlineNs, System.nanoTime() + CONNECT_NS)));
+                Math.min(deadlineNs, System.nanoTime() + CONNECT_NS), deadlineNs));
         } catch (IOException e) {
             return Optional.empty(); // not there (any more): somebody else will lead soon
         }

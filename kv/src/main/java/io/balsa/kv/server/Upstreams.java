@@ -31,7 +31,7 @@ final class Upstreams implements AutoCloseable {
     }
 
     /** An idle connection, or else a new one. */
-    RespConnection borrow(HostPort address, long deadlineNs) throws IOException {
+    RespConnection borrow(HostPort address, long answerByNs, long loginByNs) throws IOException {
         synchronized (this) {
             final ArrayDeque<RespConnection> free = idle.get(address);
             if (free != null && !free.isEmpty()) {
@@ -39,7 +39,7 @@ final class Upstreams implements AutoCloseable {
             }
         }
         try {
-            return connector.open(address, deadlineNs);
+            return connector.open(address, answerByNs, loginByNs);
         } catch (DeniedException e) {
             denials.log(System.nanoTime(), "requests cannot be passed on to " + address + ": " + e.getMessage());
             throw e;
