@@ -23,7 +23,7 @@ final class ExposedPort {
             : Optional.empty();
     }
 
-    /** Logs the warning that follows from the users, which a node learns from its leader. */
+    /** Logs the warning that follows from the users, once the node knows them. */
     @SuppressWarnings("FutureReturnValueIgnored") // the logger throws nothing
     static void warnWhenKnown(KvNode.Options options, CompletableFuture<Users> users) {
         users.thenAccept(known -> with(known, options).ifPresent(line -> LOG.log(System.Logger.Level.WARNING, line)));

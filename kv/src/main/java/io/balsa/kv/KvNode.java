@@ -249,11 +249,12 @@ public final class KvNode implements AutoCloseable {
                 final HostPort advertised = NodeParts.advertised(options, raftAddress, clients.getLocalPort());
                 node.advertise(advertised.toString());
                 final List<String> notices = StartNotices.of(options, node);
+                final long usersIndex = NodeParts.usersIndex(options, node.storage());
                 final RaftNode<KvReply> raft = node.start(machine);
                 try {
                     final Replica replica = Replica.of(raft, node.storage(), node.transport()::sealStatus);
                     final RespServer server = RespServer.start(clients, replica, machine,
-                        NodeParts.settings(options), protection);
+                        NodeParts.settings(options), protection.withUsersIndex(usersIndex));
                     ExposedPort.warnWhenKnown(options, server.confirmedUsers());
                     return new KvNode(raft, server, advertised, raftAddress, notices,
                         options.electionTimeout().multipliedBy(HAND_OVER_TIMEOUTS));

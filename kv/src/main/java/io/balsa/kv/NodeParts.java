@@ -15,11 +15,14 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.RespServer;
+import io.balsa.kv.store.UsersChange;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 
 /** Derives what a node is assembled from, as its options and its directory say. */
@@ -88,8 +91,32 @@ final class NodeParts {
     /** Reads the TLS files, and throws {@link IllegalArgumentException} when they cannot be used. */
     static Protection protection(KvNode.Options options) {
         return new Protection(options.tls().map(NodeTls::load),
-            options.tls().filter(NodeTls::requiresClientCertificates).isPresent(), options.clusterKey(), true,
-            Protection.Costs.DEFAULT);
+            options.tls().filter(NodeTls::requiresClientCertificates).isPresent(), options.clusterKey(),
+            Protection.ASK_LEADER, Protection.Costs.DEFAULT);
+    }
+
+    /**
+     * Finds the last entry in a directory that may have changed the users. A node that has applied it knows them as
+     * well as before its stop. A new directory says nothing, unless its group is new too or lacks the key that users
+     * need.
+     */
+    static long usersIndex(KvNode.Options options, Storage storage) {
+        final RaftLog log = storage.log();
+        final long[] found = {storage.snapshots().newest().map(SnapshotStore.Snapshot::index).orElse(0L)};
+        if (found[0] == 0 && log.lastIndex() == 0 && options.clusterKey().isPresent()
+            && storage.identity().standing() != Storage.Standing.VOTER) {
+            return Protection.ASK_LEADER;
+        }
+        final long first = Math.max(found[0] + 1, log.firstIndex());
+        if (first <= log.lastIndex()) {
+            log.read(first, log.lastIndex(), (index, term, kind, buffer, offset, length) -> {
+                if (kind == RaftLog.COMMAND && UsersChange.isCommand(buffer, offset, length)) {
+                    found[0] = index;
+                }
+                return true;
+            });
+        }
+        return found[0];
     }
 
     /** Large commands under way get an eighth of the heap at most, beside the state. */

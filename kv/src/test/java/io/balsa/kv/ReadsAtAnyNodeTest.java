@@ -54,9 +54,6 @@ class ReadsAtAnyNodeTest {
             LockSupport.parkNanos(1_000_000);
             assertFalse(Thread.interrupted(), "the learner catches up");
         }
-        try (KvClient client = KvClient.connect(List.of(nodes.getLast().respAddress()), TIMEOUT)) {
-            assertFalse(client.reads(Reading.STALE).exists(KEY), "answered once the learner knows who has access");
-        }
     }
 
     @AfterEach

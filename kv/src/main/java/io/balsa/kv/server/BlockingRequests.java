@@ -10,6 +10,7 @@ import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.Control;
 import io.balsa.kv.store.KvReply;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Membership;
 
 /** Answers those requests of one connection that may have to wait: about the node, its snapshots and its group. */
@@ -38,8 +39,8 @@ final class BlockingRequests implements AutoCloseable {
     }
 
     /**
-     * Brings the users as far up to date as a request needs them. A node that has found no leader since its start shows
-     * no data, and shows its status to its own host. Without a cluster key it guards only data and members.
+     * Brings the users as far up to date as a request needs them. A node that does not know them yet shows no data,
+     * and shows its status to its own host. Without a cluster key it guards only data and members.
      */
     private boolean knowsUsersFor(Request request) {
         final boolean hasKey = shared.access().protection().key().isPresent();
@@ -50,7 +51,19 @@ final class BlockingRequests implements AutoCloseable {
             case Request.OfGroup asked when !(asked instanceof Request.OfGroup.Members) -> confirmed && !hasKey;
             default -> confirmed || !hasKey || permissions.isLocal();
         };
-        return suffice || shared.access().users().refresh();
+        return suffice || (shared.access().users().refresh() && areNewEnoughFor(request));
+    }
+
+    /** Covers the requests whose effect reaches beyond the state that this node has applied. */
+    private boolean areNewEnoughFor(Request request) {
+        return switch (request) {
+            // a snapshot from the leader is on disk before its users are restored
+            case Request.OfSnapshots.Fetch fetch -> fetch.index() <= shared.replica().status().appliedIndex();
+            // a new leader can change the members while it still applies its log
+            case Request.OfGroup asked -> shared.replica().status().role() != Role.LEADER
+                || shared.access().users().catchUp(System.nanoTime() + shared.requestDeadlineNs());
+            default -> true;
+        };
     }
 
     private KvReply execute(Request request) {

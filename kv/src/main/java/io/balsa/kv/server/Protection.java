@@ -12,13 +12,16 @@ import io.balsa.kv.resp.TlsContext;
  *
  * @param requiresCertificates whether clients must show a certificate in the TLS handshake
  * @param key                  by which nodes know each other
- * @param startsBehind         whether the state machine may lack committed changes of users when the server starts
+ * @param usersIndex           the entry that the node must have applied before it goes by its users, unless a leader
+ *                             confirms them sooner
  */
 public record Protection(Optional<TlsContext> tls, boolean requiresCertificates, Optional<ClusterKey> key,
-                         boolean startsBehind, Costs costs) {
+                         long usersIndex, Costs costs) {
+    /** The {@code usersIndex} of a node that only a leader can tell whether there are users. */
+    public static final long ASK_LEADER = Long.MAX_VALUE;
     /** For a new store that is open to all. */
     public static final Protection NONE =
-        new Protection(Optional.empty(), false, Optional.empty(), false, Costs.DEFAULT);
+        new Protection(Optional.empty(), false, Optional.empty(), 0, Costs.DEFAULT);
 
     /**
      * Sets what a login costs.
@@ -29,6 +32,10 @@ public record Protection(Optional<TlsContext> tls, boolean requiresCertificates,
      */
     public record Costs(int iterations, Duration pause, Duration loginTime) {
         public static final Costs DEFAULT = new Costs(600_000, Duration.ofSeconds(1), Duration.ofSeconds(10));
+    }
+
+    public Protection withUsersIndex(long index) {
+        return new Protection(tls, requiresCertificates, key, index, costs);
     }
 
     /** Returns how this node connects to the others. */

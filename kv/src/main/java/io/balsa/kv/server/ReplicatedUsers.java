@@ -18,7 +18,7 @@ import io.balsa.kv.store.UsersChange;
 /** Reads and changes the users by way of the leader. For threads that may wait. */
 final class ReplicatedUsers {
     static final KvReply.Failure UNCONFIRMED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
-        "this node could not learn from a leader who has access; not executed");
+        "this node could not learn from a leader who has access; not executed. Try later, or with the cluster key");
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long SHORT_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -27,6 +27,8 @@ final class ReplicatedUsers {
     private final Router router;
     private final ReentrantLock refreshing = new ReentrantLock(true);
     private final AtomicLong refreshes = new AtomicLong();
+    /** The newest version that a leader has named and that this node did not reach in time. */
+    private final AtomicLong missedVersion = new AtomicLong();
 
     ReplicatedUsers(KvStateMachine machine, Router router) {
         this.machine = machine;
@@ -35,8 +37,10 @@ final class ReplicatedUsers {
 
     /**
      * Catches up if a leader answers soon. Without a leader the users known last decide, provided that they were
-     * confirmed once since the start: before that, the log may hold changes that are not applied yet.
-     * Callers share a question that begins after they came, so a flood of logins takes one connection to the leader.
+     * confirmed once since the start: before that, the log may hold changes that are not applied yet. Users that
+     * a leader has shown to be outdated never decide.
+     *
+     * <p>Callers share a question that begins after they came, so a flood of logins takes one connection.
      *
      * @return whether this node's users may decide
      */
@@ -50,7 +54,7 @@ final class ReplicatedUsers {
         } finally {
             refreshing.unlock();
         }
-        return router.usersAreConfirmed();
+        return router.usersAreConfirmed() && await(missedVersion.get(), System.nanoTime() + PATIENCE_NS);
     }
 
     /** Waits until this node has every change of users that was acknowledged before; false when time is up. */
@@ -85,6 +89,7 @@ final class ReplicatedUsers {
     private boolean await(long version, long deadlineNs) {
         while (machine.users().version() < version) {
             if (System.nanoTime() - deadlineNs >= 0 || Thread.currentThread().isInterrupted()) {
+                missedVersion.accumulateAndGet(version, Math::max);
                 return false;
             }
             LockSupport.parkNanos(POLL_NS);

@@ -22,6 +22,7 @@ import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 
@@ -37,6 +38,7 @@ public final class RespServer implements AutoCloseable {
     private static final long FOLLOWERS_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long FIRST_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long USERS_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long CONFIRMATION_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int LARGEST_BATCH = 1 << 20;
     private static final int SMALLEST_BATCH = 16 << 10;
     private static final byte[] FULL = "-ERR too many connections at this node; close some or ask another node\r\n"
@@ -79,7 +81,7 @@ public final class RespServer implements AutoCloseable {
         this.upstreams = new Upstreams(settings.readBudget, protection.connector());
         this.open = new OpenConnections(settings.maxConnections);
         final Router router = new Router(replica, machine, upstreams);
-        router.usersAreConfirmed(!protection.startsBehind());
+        router.usersAreConfirmed(protection.usersIndex() == 0);
         this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
             new ReadBudget(settings.readBudget), new ClientSnapshots(System::nanoTime),
@@ -145,7 +147,7 @@ public final class RespServer implements AutoCloseable {
         return server;
     }
 
-    /** Completes with the users when this node has first caught up with a leader's. */
+    /** Completes with the users when this node first knows them, from its directory or from a leader. */
     public CompletableFuture<Users> confirmedUsers() {
         return confirmedUsers;
     }
@@ -154,10 +156,12 @@ public final class RespServer implements AutoCloseable {
     private void confirmUsers() {
         long pauseNs = USERS_LOOK_NS;
         while (!closed && !shared.router.usersAreConfirmed()) {
-            final boolean hasLeader = shared.replica.status().leaderId() != Outcome.Rejected.NO_LEADER;
-            if (!hasLeader) {
+            final RaftStatus status = shared.replica.status();
+            if (status.appliedIndex() >= shared.access.protection().usersIndex()) {
+                shared.router.usersAreConfirmed(true);
+            } else if (status.leaderId() == Outcome.Rejected.NO_LEADER) {
                 LockSupport.parkNanos(USERS_LOOK_NS);
-            } else if (!shared.access.users().refresh()) {
+            } else if (!shared.access.users().catchUp(System.nanoTime() + CONFIRMATION_NS)) {
                 LockSupport.parkNanos(pauseNs);
                 pauseNs = Math.min(4 * pauseNs, FOLLOWERS_LOOK_NS);
             }

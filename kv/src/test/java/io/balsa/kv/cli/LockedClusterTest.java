@@ -112,6 +112,9 @@ class LockedClusterTest {
         nodes.add(KvNode.start(options(0, "0").requestDeadline(Duration.ofMillis(20)).build()));
         assertTrue(run(ExitStatus.OK, "get k --reads stale --cluster-key-file DIR/key").contains("early"));
         run(ExitStatus.UNAVAILABLE, "get k --reads stale --timeout 500ms");
+        run(ExitStatus.UNAVAILABLE, "snapshot take");
+        run(ExitStatus.OK, "status --cluster-key-file DIR/key");
+        run(ExitStatus.OK, "snapshot take --cluster-key-file DIR/key");
     }
 
     private OptionsBuilder options(int id, String folder) {

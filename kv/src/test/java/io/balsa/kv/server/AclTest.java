@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -147,7 +148,9 @@ class AclTest {
     void aNodeThatLacksTheUsersLetsNothingThrough(boolean hasKey) throws IOException {
         ask(nodes.lock(), "SET k secret");
         nodes.start(FOLLOWER, new KvStateMachine(),
-            new Protection(Optional.empty(), false, Optional.of(KEY).filter(key -> hasKey), true, CHEAP), TIMEOUT);
+            new Protection(Optional.empty(), false, Optional.of(KEY).filter(key -> hasKey), Protection.ASK_LEADER,
+                CHEAP),
+            TIMEOUT);
         final RespSocket stranger = nodes.client(FOLLOWER);
         assertEquals(NOAUTH, ask(stranger, "GET k"));
         assertEquals(NOAUTH, ask(stranger, "DEL k"));
@@ -158,6 +161,26 @@ class AclTest {
         }
         for (final RespSocket client : waiting) {
             assertStarts("-UNAVAILABLE this node could not learn", client.read());
+        }
+    }
+
+    @Test
+    void aNodeThatKnowsItsUsersToBeOutdatedJudgesNoPassword() throws IOException {
+        final RespSocket admin = nodes.lock();
+        nodes.holdFollowerBack();
+        assertEquals("+OK", ask(admin, "ACL SETUSER shop resetpass >newer"));
+        assertStarts("-UNAVAILABLE", ask(nodes.client(FOLLOWER), "AUTH shop newer"));
+        nodes.cluster.leadNobody();
+        assertStarts("-UNAVAILABLE", ask(nodes.client(FOLLOWER), "AUTH shop shop-secret"));
+    }
+
+    @Test
+    void appliedUsersOpenNeitherANewerSnapshotNorTheGroup() throws IOException {
+        nodes.start(LEADER, nodes.cluster.machines.get(LEADER), GuardedNodes.keyed(CHEAP).withUsersIndex(0),
+            Duration.ofMillis(50));
+        nodes.cluster.shutGate();
+        for (final String line : List.of("BALSA.FETCH 1 0", "BALSA.MEMBER REMOVE 1")) {
+            assertStarts("-UNAVAILABLE this node could not learn", ask(nodes.client(LEADER), line));
         }
     }
 

@@ -38,7 +38,7 @@ final class GuardedNodes implements AutoCloseable {
     }
 
     static Protection keyed(Protection.Costs costs) {
-        return new Protection(Optional.empty(), false, Optional.of(KEY), true, costs);
+        return new Protection(Optional.empty(), false, Optional.of(KEY), Protection.ASK_LEADER, costs);
     }
 
     /** Starts a member's server, in the place of the one that it had. */

@@ -69,7 +69,7 @@ class TlsTest {
         final TlsContext.Identity client = authority.issue("client");
         ofClient = context(client);
         trusted = showing(client);
-        nodes = new GuardedNodes(new Protection(Optional.of(context(ofNode)), true, Optional.of(KEY), false, CHEAP));
+        nodes = new GuardedNodes(new Protection(Optional.of(context(ofNode)), true, Optional.of(KEY), 0, CHEAP));
     }
 
     @AfterEach
