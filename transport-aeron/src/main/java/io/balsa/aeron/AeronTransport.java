@@ -91,7 +91,7 @@ public final class AeronTransport implements Transport {
         final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, Profile.BULK.socketBuffer);
         SocketBuffers.granted(config.bind().forSnapshots(), forSnapshots(bound), Profile.BULK.socketBuffer);
         gates = new Gates(config.clusterKey(),
-            new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers::get));
+            new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers));
         gates.exposure(bound)
             .ifPresent(line -> GuardedLogger.of(AeronTransport.class).log(System.Logger.Level.WARNING, line));
         final BufferDirectory directory = BufferDirectory.choose(config, sockets, loopback);

@@ -23,7 +23,8 @@ final class Gates {
     }
 
     Gate sendingTo(InetSocketAddress address, Gate.Wire wire) {
-        return sendsSealed ? new Initiator(context.orElseThrow(), wire, name -> ports.expects(name, address))
+        return sendsSealed ? new Initiator(context.orElseThrow(), wire, name -> ports.expects(name, address),
+            () -> ports.uses(address))
             : new Gate.Unsealed(wire, drops);
     }
 

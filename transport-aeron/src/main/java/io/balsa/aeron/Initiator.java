@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +26,8 @@ final class Initiator implements Gate {
     private final HandshakeKey key;
     private final Wire wire;
     private final Predicate<PortName> isExpected;
+    /** Aeron keeps a socket for a while after its peer has moved or was forgotten. */
+    private final BooleanSupplier isInUse;
     /** The last datagrams that found no session: Aeron would repeat them only after 100 ms. */
     private final ArrayDeque<ByteBuffer> held = new ArrayDeque<>();
     /** Waits for its challenge; or null. */
@@ -38,10 +41,11 @@ final class Initiator implements Gate {
     private boolean awaitsReply;
     private long awaitedSinceNs;
 
-    Initiator(SealContext context, Wire wire, Predicate<PortName> isExpected) {
+    Initiator(SealContext context, Wire wire, Predicate<PortName> isExpected, BooleanSupplier isInUse) {
         this.context = context;
         this.wire = wire;
         this.isExpected = isExpected;
+        this.isInUse = isInUse;
         key = context.keys().getFirst();
         retryNs = context.clock().nanoTime();
     }
@@ -102,7 +106,7 @@ final class Initiator implements Gate {
         if (hello == null || !hello.initiator().equals(challenge.initiator())) {
             context.drops().add(DropReason.STALE, from);
         } else if (!isExpected.test(challenge.port())) {
-            context.drops().add(DropReason.MISDIRECTED, from);
+            context.drops().add(isInUse.getAsBoolean() ? DropReason.MISDIRECTED : DropReason.STALE, from);
         } else {
             hello = null; // a second session from the same challenge would repeat keys and nonces
             next = context.newSession(key, challenge, Envelope.DATA);

@@ -1,23 +1,29 @@
 package io.balsa.aeron;
 
 import java.net.InetSocketAddress;
-import java.util.function.IntFunction;
+import java.util.Map;
 
 /**
  * Names the two ports of each node of one group.
  *
  * @param firstPort the lower port that this node has bound
- * @param peers     returns the present peer with a node id, or null
+ * @param peers     the present peers by node id
  */
-record PeerPorts(long clusterId, int nodeId, int firstPort, IntFunction<Peer> peers) implements PortName.Directory {
+record PeerPorts(long clusterId, int nodeId, int firstPort, Map<Integer, Peer> peers) implements PortName.Directory {
     @Override
     public PortName own(InetSocketAddress bound) {
         return new PortName(clusterId, nodeId, bound.getPort() == firstPort ? PortName.RAFT : PortName.SNAPSHOTS);
     }
 
     @Override
+    public boolean uses(InetSocketAddress address) {
+        return peers.values().stream().flatMap(peer -> peer.address().stream())
+            .anyMatch(first -> first.equals(address) || AeronTransport.forSnapshots(first).equals(address));
+    }
+
+    @Override
     public boolean expects(PortName name, InetSocketAddress address) {
-        final Peer peer = peers.apply(name.nodeId());
+        final Peer peer = peers.get(name.nodeId());
         return name.clusterId() == clusterId && peer != null && switch (name.lane()) {
             case PortName.RAFT -> peer.address().filter(address::equals).isPresent();
             case PortName.SNAPSHOTS ->

@@ -29,5 +29,10 @@ record PortName(long clusterId, int nodeId, int lane) {
 
         /** Tells whether datagrams to this address are meant for this port. */
         boolean expects(PortName name, InetSocketAddress address);
+
+        /** Tells whether any port is still expected at this address. */
+        default boolean uses(InetSocketAddress address) {
+            return true;
+        }
     }
 }

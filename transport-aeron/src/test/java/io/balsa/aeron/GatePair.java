@@ -40,7 +40,7 @@ final class GatePair {
     }
 
     void restartInitiator(String key) {
-        initiator = new Initiator(context(key), this::write, PortName.LINK::equals);
+        initiator = new Initiator(context(key), this::write, PortName.LINK::equals, () -> true);
     }
 
     void restartResponder(String key, PortName name) {

@@ -112,6 +112,25 @@ class SealedPeersTest {
     }
 
     @Test
+    void aLateAnswerOfAForgottenPeerIsStale() throws IOException {
+        try (Group group = start("OLD", "OLD"); Relay relay = new Relay(group.members.get(1))) {
+            final AeronTransport node = group.node(0);
+            node.locate(1, relay.address());
+            group.turnUntil("the handshake begins", () -> {
+                relay.turn();
+                return !relay.recorded.isEmpty();
+            });
+            final long before = node.sealStatus().stale();
+            node.forget(1);
+            group.turnUntil("the answer is dropped", () -> {
+                relay.turn();
+                return node.sealStatus().stale() + node.sealStatus().misdirected() > before;
+            });
+            assertEquals(0, node.sealStatus().misdirected());
+        }
+    }
+
+    @Test
     void sealedDatagramsAreNoLongerOnTheNetworkThanUnsealedOnes() {
         final BufferPlan far = BufferPlan.of(Profile.SMALL, 2, new SocketBuffers(1 << 20, 1 << 20), false);
         assertEquals(far, new Gates(key("none"), PortName.Directory.OF_LINKS).fit(far));
