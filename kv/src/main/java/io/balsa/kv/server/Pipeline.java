@@ -249,7 +249,7 @@ final class Pipeline {
 
     private void pause() {
         LockSupport.parkNanos(Math.min(pauseNs, deadlineNs - System.nanoTime()));
-        pauseNs = Math.min(pauseNs * 2, LONGEST_PAUSE_NS);
+        pauseNs = Math.min(pauseNs + pauseNs / 8, LONGEST_PAUSE_NS); // slowly: a hand-over is soon over
         lookAnew = true;
     }
 

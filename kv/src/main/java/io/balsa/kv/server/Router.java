@@ -14,6 +14,8 @@ import io.balsa.raft.Reading;
 final class Router {
     /** Asking for the status costs a turn of the loop; in between, a leader that is none any more says so. */
     private static final long STATUS_AGE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Connections that try again share a status: the loop has an election to hold. Shorter than their pause. */
+    private static final long RETRY_AGE_NS = TimeUnit.MICROSECONDS.toNanos(900);
     /** A machine that is gone refuses no connection: somebody else may lead while it is waited for. */
     private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -82,7 +84,7 @@ final class Router {
      * @param anew  the last way led nowhere: look again
      */
     Optional<Route> route(Route local, Reading reading, boolean anew, long deadlineNs) {
-        final RaftStatus status = anew ? status(0) : believed();
+        final RaftStatus status = anew ? status(RETRY_AGE_NS) : believed();
         // A node that stopped by itself says so, rather than be passed by: its operator must notice.
         if (serves(status, reading) || status.failure().isPresent()) {
             return Optional.of(local);
