@@ -76,6 +76,12 @@ final class FedNode implements Transport {
         return status().framesDropped() == dropped;
     }
 
+    void waits(int heartbeats) {
+        for (int i = 0; i < heartbeats; i++) {
+            settle();
+        }
+    }
+
     RaftStatus status() {
         return agent.status();
     }
@@ -107,6 +113,11 @@ final class FedNode implements Transport {
     public boolean locate(int peer, String address) {
         addresses.put(peer, address);
         return true;
+    }
+
+    @Override
+    public void forget(int peer) {
+        addresses.remove(peer);
     }
 
     @Override

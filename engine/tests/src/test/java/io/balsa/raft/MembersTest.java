@@ -1,7 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.spi.Transport;
-import io.balsa.raft.spi.Storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,6 +12,8 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

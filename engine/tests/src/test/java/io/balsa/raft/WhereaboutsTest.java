@@ -2,6 +2,11 @@ package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
+import io.balsa.raft.wire.Wish;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Checks that members find each other when they look for each other at former addresses. */
@@ -19,6 +24,22 @@ class WhereaboutsTest {
         group.elect(1);
         group.runsFor(1_000);
         return group;
+    }
+
+    /** Making a peer's buffers anew for each greeting would keep all loops too busy to hold on to a leader. */
+    @Test
+    void theSilenceOfANewcomerCountsFromItsFirstGreeting() {
+        final FedNode node = FedNode.leader();
+        node.waits(100);
+        node.takes(new ScriptedPeer(4).hello(Wish.TO_JOIN, BooleanType.NO, "d").stream().map(frame -> {
+            new EnvelopeEncoder().wrap(new UnsafeBuffer(frame), MessageHeaderEncoder.ENCODED_LENGTH)
+                .toBoot(Links.UNKNOWN);
+            return frame;
+        }).toList());
+        node.waits(20);
+        assertEquals("d", node.addressOf(4));
+        node.waits(100);
+        assertEquals("", node.addressOf(4));
     }
 
     @Test
