@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.FreePorts;
 
 /** Real node processes from the packaged jar, on free ports of this host; what they say goes to a file each. */
@@ -43,6 +44,8 @@ final class ProcessCluster implements AutoCloseable {
     private final int respPort;
     private final int raftPort;
     private final Path jar;
+    private int founders;
+    private boolean launched;
     private int heapMiB = 256;
     private List<String> jvmOptions = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
     private final Process[] processes;
@@ -56,6 +59,7 @@ final class ProcessCluster implements AutoCloseable {
         this.dir = dir;
         this.options = List.of(options);
         this.processes = new Process[nodes];
+        this.founders = nodes;
         this.jar = packagedJar();
         final int firstPort = FreePorts.neighbours(nodes * (RAFT_PORT_STEP + 1));
         this.respPort = firstPort;
@@ -90,6 +94,18 @@ final class ProcessCluster implements AutoCloseable {
         return this;
     }
 
+    /** Starts nodes through {@code bin/balsa}, with the JVM options and the class archive that users get. */
+    ProcessCluster asShipped() {
+        launched = true;
+        return this;
+    }
+
+    /** Has only the first nodes found the group; the others can {@link #replace} them. */
+    ProcessCluster foundedBy(int nodes) {
+        founders = nodes;
+        return this;
+    }
+
     /** Gives a node a directory of its own, on another disk perhaps. */
     void place(int node, Path nodeDir) {
         elsewhere.put(node, nodeDir);
@@ -118,37 +134,76 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     void startAll() throws IOException {
-        for (int node = 0; node < size(); node++) {
+        for (int node = 0; node < founders; node++) {
             start(node);
+            if (launched && node == 0) {
+                awaitText(node, "role", Duration.ofMinutes(2)); // the first start makes the class archive for all
+            }
         }
     }
 
     /** Starts a node that does not run; with an empty directory it is made a voter. */
     void start(int node, String... more) throws IOException {
-        final Path nodeDir = nodeDir(node);
-        final List<String> command = new ArrayList<>(List.of(
-            java(), "-Xmx" + heapMiB + "m"));
-        command.addAll(jvmOptions);
-        hosts.ifPresent(file -> command.add("-Djdk.net.hosts.file=" + file));
-        command.addAll(List.of("-jar", otherJars.getOrDefault(node, jar).toString(), "node",
-            "--id", Integer.toString(node),
-            "--members", raftAddresses().entrySet().stream()
-                .map(member -> member.getKey() + "=" + member.getValue()).collect(Collectors.joining(",")),
-            "--resp-port", Integer.toString(respPort(node)),
-            "--dir", nodeDir.toString(),
-            "--stop-with-parent"));
-        command.addAll(options);
-        command.addAll(List.of(more));
-        if (!Files.exists(nodeDir)) {
-            command.add("--bootstrap");
+        final List<String> arguments = new ArrayList<>(List.of("--members", raftAddresses().headMap(founders).entrySet()
+            .stream().map(member -> member.getKey() + "=" + member.getValue()).collect(Collectors.joining(","))));
+        arguments.addAll(List.of(more));
+        if (!Files.exists(nodeDir(node))) {
+            arguments.add("--bootstrap");
         }
-        processes[node] = new ProcessBuilder(command).redirectErrorStream(true)
+        launch(node, arguments);
+    }
+
+    /** Starts a new node that asks for the place of a member. */
+    void replace(int leaving, int node) throws IOException {
+        launch(node, List.of("--join", String.join(",", respAddresses().subList(0, node)),
+            "--raft", raftAddresses().get(node), "--replace", Integer.toString(leaving)));
+    }
+
+    private void launch(int node, List<String> arguments) throws IOException {
+        final List<String> forJvm = new ArrayList<>(List.of("-Xmx" + heapMiB + "m"));
+        hosts.ifPresent(file -> forJvm.add("-Djdk.net.hosts.file=" + file));
+        final List<String> command = new ArrayList<>(List.of(launched ? "bin/balsa" : java()));
+        final ProcessBuilder builder = new ProcessBuilder();
+        if (launched) {
+            builder.environment().put("BALSA_JAVA", java());
+            builder.environment().merge("BALSA_OPTS", String.join(" ", forJvm), (given, own) -> given + " " + own);
+        } else {
+            command.addAll(forJvm);
+            command.addAll(jvmOptions);
+            command.addAll(List.of("-jar", otherJars.getOrDefault(node, jar).toString()));
+        }
+        command.addAll(List.of("node", "--id", Integer.toString(node), "--resp-port", Integer.toString(respPort(node)),
+            "--dir", nodeDir(node).toString(), "--stop-with-parent"));
+        command.addAll(options);
+        command.addAll(arguments);
+        processes[node] = builder.command(command).redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(messages(node).toFile())).start();
     }
 
     /** {@code kill -9}: no hook runs, nothing is flushed. Returns when the process is gone. */
     void kill(int node) throws InterruptedException {
         processes[node].destroyForcibly().waitFor();
+    }
+
+    /** Sends SIGTERM, and returns when the process is gone. */
+    void stop(int node) throws InterruptedException {
+        processes[node].toHandle().destroy(); // Process.destroy would close its standard input as well
+        processes[node].waitFor();
+    }
+
+    /** Sends a signal such as STOP or CONT. */
+    void signal(int node, String name) throws IOException, InterruptedException {
+        final String command = "kill -" + name + " " + processes[node].pid();
+        if (new ProcessBuilder("sh", "-c", command).start().waitFor() != 0) {
+            throw new IOException("'" + command + "' failed");
+        }
+    }
+
+    /** Waits until all founders know the level at which they hand over, serve reads and take new members. */
+    void awaitNewestLevel(Duration timeout) throws IOException {
+        for (int node = 0; node < founders; node++) {
+            awaitNumber(node, "level", Membership.NEWEST_LEVEL, timeout);
+        }
     }
 
     /** Waits until a node has ended by itself. @return its exit status */
@@ -243,8 +298,11 @@ final class ProcessCluster implements AutoCloseable {
     String allMessages() throws IOException {
         final StringBuilder all = new StringBuilder();
         for (int node = 0; node < size(); node++) {
+            if (processes[node] == null) {
+                continue;
+            }
             all.append("--- node ").append(node).append('\n').append(Files.readString(messages(node)));
-            if (processes[node] != null && processes[node].isAlive()) {
+            if (processes[node].isAlive()) {
                 all.append(threads(processes[node]));
             }
         }
