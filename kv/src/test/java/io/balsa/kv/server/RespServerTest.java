@@ -487,7 +487,9 @@ class RespServerTest {
             + "\"snapshotReceiving\":0,\"snapshotFailure\":null,"
             + "\"sessions\":1,\"keys\":1,\"stateBytes\":" + cluster.machines.getFirst().heapBytes()
             + ",\"stateLimit\":" + Long.MAX_VALUE + ",\"framesDropped\":0,"
-            + "\"sendsRefused\":0,\"checkIndex\":0,\"stateHash\":\"0\",\"agreedIndex\":0,\"mismatch\":null,"
+            + "\"sendsRefused\":0,"
+            + "\"seal\":{\"key\":\"none\",\"unsealed\":0,\"wrongKey\":0,\"damaged\":0,\"stale\":0,"
+            + "\"misdirected\":0},\"checkIndex\":0,\"stateHash\":\"0\",\"agreedIndex\":0,\"mismatch\":null,"
             + "\"slowApplies\":0,\"slowestApplyMs\":0,\"stages\":[],"
             + "\"level\":1,\"membersIndex\":0,\"changing\":false,\"members\":[],\"removed\":false,"
             + "\"failure\":null}",
