@@ -1,5 +1,6 @@
 package io.balsa.kv.server;
 
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -102,10 +103,18 @@ public final class StatusText {
             text(json, "role", role(joint ? member.voted() : member.votes(),
                 learning ? member.willVote() : member.votes()));
             text(json, "address", member.address());
-            text(json, "store", member.store() == Membership.ANY_STORE ? "" : Long.toHexString(member.store()));
+            text(json, "store", shortened(member.store()));
             json.append('}');
         }
         json.append(']');
+    }
+
+    /**
+     * Returns enough of a store id to tell directories apart. The whole id marks the records of the log, so a client
+     * that knew it could store a value that recovery takes for a record.
+     */
+    static String shortened(long storeId) {
+        return storeId == Membership.ANY_STORE ? "" : HexFormat.of().toHexDigits(storeId).substring(0, 6);
     }
 
     /**
