@@ -61,7 +61,16 @@ final class Changes {
 
     /** Whether somebody waits that the loop has not seen, or whose change has not begun. */
     boolean areWaitedFor() {
-        return !asked.isEmpty() || (!waiting.isEmpty() && waiting.stream().anyMatch(one -> !one.begun));
+        return !asked.isEmpty() || (!waiting.isEmpty() && !haveAllBegun());
+    }
+
+    private boolean haveAllBegun() {
+        for (final Asked one : waiting) {
+            if (!one.begun) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The end of a cycle. */

@@ -110,7 +110,8 @@ final class Clocks implements Rows.Table {
     long dueNs(long millis) {
         final long agreedMs = agreedMs();
         final long longestMs = heartbeatNs / NS_PER_MS;
-        final long leftMs = agreedMs == UNKNOWN ? longestMs : Math.clamp(millis - agreedMs, 0, longestMs);
+        // The millisecond that the clocks show may be nearly over.
+        final long leftMs = agreedMs == UNKNOWN ? longestMs : Math.clamp(millis - agreedMs - 1, 0, longestMs);
         return nowNs() + leftMs * NS_PER_MS;
     }
 }

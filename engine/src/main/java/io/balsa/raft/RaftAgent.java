@@ -408,7 +408,7 @@ public final class RaftAgent<R> {
     /** The node as it is now. */
     public RaftStatus status() {
         final Members members = newestMembers();
-        final List<RaftStatus.Peer> peers = new ArrayList<>();
+        final List<RaftStatus.Peer> peers = new ArrayList<>(links.rows().count());
         for (int row = 0; row < links.rows().count(); row++) {
             if (!links.isFree(row) && (members.isMember(links.id(row)) || members.isEmpty())) {
                 peers.add(new RaftStatus.Peer(links.id(row), core.matchIndex(row), core.nextIndex(row),

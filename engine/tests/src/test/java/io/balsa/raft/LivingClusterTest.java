@@ -73,6 +73,12 @@ class LivingClusterTest {
     }
 
     @Test
+    @DisplayName("a log is compacted behind its own snapshot while a newer one, of another leader, has just arrived")
+    void aLogIsCompactedWhileANewerSnapshotArrives() {
+        assertTrue(simulation.run(1_011_520).installed() > 0);
+    }
+
+    @Test
     void membersChangeAndLeadersHandOver() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertTrue(totals.changes() > 20 && totals.successions() > 1, totals.toString());

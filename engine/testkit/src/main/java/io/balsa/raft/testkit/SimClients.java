@@ -1,7 +1,6 @@
 package io.balsa.raft.testkit;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
@@ -73,9 +72,12 @@ final class SimClients<R> {
 
     /** Two who both think they lead are rare, short, and where stale reads come from: ask all there are. */
     private void readWhereSeveralLead() {
-        final List<SimNode<R>> leaders = world.nodes().stream().filter(SimNode::leads).toList();
-        if (leaders.size() > 1) {
-            leaders.forEach(this::read);
+        int leaders = 0;
+        for (final SimNode<R> node : world.nodes()) {
+            leaders += node.leads() ? 1 : 0;
+        }
+        if (leaders > 1) {
+            world.nodes().stream().filter(SimNode::leads).forEach(this::read);
         }
     }
 
@@ -98,7 +100,8 @@ final class SimClients<R> {
         final int margin = random.nextInt(9);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[margin + command.length]);
         buffer.putBytes(margin, command);
-        final Proposal proposal = new Proposal(node, process, Mix.bytes(buffer, margin, command.length), number);
+        final long content = tooLarge ? number : Mix.bytes(buffer, margin, command.length);
+        final Proposal proposal = new Proposal(node, process, content, number);
         outcomes.onOffered(proposal.content);
         process.rouse();
         final int answer = process.agent().offer(buffer, margin, command.length, proposal);

@@ -165,15 +165,15 @@ public final class SimDisk implements CommittedLog.Disk {
     /** Whether a durable snapshot stands for the log's entries up to this index. */
     boolean standsFor(long index, LogImage log) {
         return snapshots.newest().filter(snapshot -> snapshot.index() >= index
-            && (snapshot.index() > log.lastIndex() || log.get(snapshot.index()).term() == snapshot.term()))
+            && (snapshot.index() > log.lastIndex() || log.get(snapshot.index()).term() == snapshot.term()
+                || snapshotImage().holds(log.get(index)))) // one that has just arrived may differ further on
             .isPresent();
     }
 
     /** Whether the entry and all before it would survive a crash at this moment. */
     @Override
     public boolean durablyHolds(LogEntry entry) {
-        return snapshotImage().holds(entry)
-            || (openLog == null ? image.holds(entry) : openLog.durablyHolds(entry));
+        return (openLog == null ? image.holds(entry) : openLog.durablyHolds(entry)) || snapshotImage().holds(entry);
     }
 
     /** The entries that the newest snapshot stands for. */

@@ -57,8 +57,12 @@ public final class SimNetwork {
      *
      * @param move how often it has moved, from 1
      */
-    private record Address(int node, int move) {
+    private record Address(int node, int move, String text) {
         private static final Pattern TEXT = Pattern.compile("n(\\d{1,5})/(\\d{1,9})");
+
+        private Address(int node, int move) {
+            this(node, move, "n" + node + '/' + move);
+        }
 
         private static Address parse(String text, int nodes) {
             final Matcher matcher = TEXT.matcher(text);
@@ -71,7 +75,7 @@ public final class SimNetwork {
 
         @Override
         public String toString() {
-            return "n" + node + '/' + move;
+            return text;
         }
     }
 
@@ -196,7 +200,7 @@ public final class SimNetwork {
     /** Whether a frame from there to this address is lost if it arrives now. */
     private boolean isLost(int from, Address address) {
         final int to = address.node;
-        return endpoints[to] == null || cut[from][to] || !address.equals(addresses[to]);
+        return endpoints[to] == null || cut[from][to] || address.move != addresses[to].move;
     }
 
     private int send(Endpoint sender, Address address, int stream, DirectBuffer buffer, int offset, int length) {

@@ -33,6 +33,7 @@ final class SimProcess<R> implements StateMachine<R> {
     private final SimLog log;
     private final SimNetwork.Endpoint endpoint;
     private final RaftAgent<R> agent;
+    private final Runnable onTick = this::tick;
     private RaftStatus status;
     private long lastApplied;
     private long busyUntil;
@@ -62,7 +63,7 @@ final class SimProcess<R> implements StateMachine<R> {
     /** Runs a duty cycle now and again and again. */
     void tick() {
         if (!gone) {
-            world.schedule().after(world.drawTick(), this::tick);
+            world.schedule().after(world.drawTick(), onTick);
             dutyCycle();
         }
     }
@@ -154,7 +155,8 @@ final class SimProcess<R> implements StateMachine<R> {
 
     /** What a log has dropped must be found elsewhere on this very disk. */
     private void requireSnapshotBefore(long firstIndex) {
-        final long covered = node.disk().snapshots().newest().map(SnapshotStore.Snapshot::index).orElse(0L);
+        final Optional<SnapshotStore.Snapshot> newest = node.disk().snapshots().newest();
+        final long covered = newest.isPresent() ? newest.get().index() : 0;
         if (firstIndex - 1 > covered) {
             throw new Violation("n" + node.id() + "'s log begins at " + firstIndex + ", its newest snapshot stands for "
                 + "entries up to " + covered);
