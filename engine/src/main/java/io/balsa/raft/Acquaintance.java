@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
-import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.core.Rows;
 import io.balsa.raft.spi.Transport;
 
 /** Keeps up with the peers: greets those that do not know this node, looks again for silent ones, forgets strangers. */

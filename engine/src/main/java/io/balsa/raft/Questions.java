@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
-import io.balsa.raft.core.Role;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
 import org.agrona.BitUtil;
 
 /**
