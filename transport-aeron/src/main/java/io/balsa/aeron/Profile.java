@@ -11,7 +11,7 @@ public enum Profile {
      */
     SMALL(28 << 20, 256 << 10, 512 << 10, 32 << 10, 64 << 10, 256 << 10),
     /** At most 128 MiB: windows that keep a link busy while one end is descheduled. */
-    BULK(128 << 20, 2 << 20, 4 << 20, 60 << 10, 256 << 10, 2 << 20);
+    BULK(128 << 20, 2 << 20, 2 << 20, 60 << 10, 256 << 10, 2 << 20);
 
     /** Bytes of files for one node, once its group has two members more than at the start. */
     final int budget;

@@ -86,9 +86,16 @@ class BufferPlanTest {
     }
 
     @Test
+    void aTermIsNoLongerThanItsWindowNeeds() {
+        final BufferPlan plan = BufferPlan.of(Profile.BULK, PEERS, GENEROUS, true);
+        assertEquals(MIB, plan.receiverWindow());
+        assertEquals(2 * MIB, plan.appendTerm(), "the loop writes three of them whenever a peer starts");
+    }
+
+    @Test
     void nothingIsChosenWhereNothingFits() {
         assertTrue(BufferPlan.choose(Optional.empty(), PEERS, 16 * MIB, PLENTY, GENEROUS, true).isEmpty());
-        assertTrue(BufferPlan.choose(Optional.of(Profile.BULK), PEERS, 48 * MIB, PLENTY, GENEROUS, true).isEmpty());
+        assertTrue(BufferPlan.choose(Optional.of(Profile.BULK), PEERS, 32 * MIB, PLENTY, GENEROUS, true).isEmpty());
     }
 
     @ParameterizedTest
