@@ -78,9 +78,13 @@ final class Acquaintance implements Rows.Table {
      */
     private void askForLeader(long nowNs) {
         if (!core.belonging().lacksLeader()) {
+            if (askNs != 0) {
+                whereabouts.returnToConfiguration();
+            }
             askNs = 0;
         } else if (nowNs >= askNs) {
             if (askNs != 0) {
+                whereabouts.tryOtherAddresses();
                 links.greetAgain();
             }
             askNs = nowNs + 2 * electionTimeoutNs;

@@ -1,5 +1,8 @@
 package io.balsa.raft;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.Transport;
@@ -7,11 +10,17 @@ import io.balsa.raft.spi.Transport;
 /**
  * Where each peer is looked for: where its newest greeting says that it is; before that, where this node was told at
  * its start; else where the configuration says. A configuration that moves a member is news, and counts at once.
+ * It may be older than the address that it replaces, so a node that lacks a leader tries both in turn.
  */
 final class Whereabouts {
     private final Transport transport;
     private final Rows rows;
     private final int selfId;
+    /** The peers that a configuration has moved, and that have not greeted since. */
+    private final Map<Integer, Move> unconfirmed = new TreeMap<>();
+
+    private record Move(String from, String to) {
+    }
 
     Whereabouts(Transport transport, Rows rows, int selfId) {
         this.transport = transport;
@@ -33,9 +42,30 @@ final class Whereabouts {
         for (final Member member : now.membership().members()) {
             if (member.id() != leader && before.membership().find(member.id())
                 .filter(one -> one.address().equals(member.address())).isEmpty()) {
-                locate(member);
+                move(member);
             }
         }
+    }
+
+    private void move(Member member) {
+        final Move before = unconfirmed.remove(member.id());
+        final String from = before == null ? transport.addressOf(member.id()) : before.from();
+        locate(member);
+        final String to = transport.addressOf(member.id());
+        if (!from.isEmpty() && !from.equals(to)) {
+            unconfirmed.put(member.id(), new Move(from, to));
+        }
+    }
+
+    /** Looks for each peer whose move is unconfirmed at the other of its two addresses. */
+    void tryOtherAddresses() {
+        unconfirmed.forEach(
+            (peer, move) -> canLocate(peer, move.to().equals(transport.addressOf(peer)) ? move.from() : move.to()));
+    }
+
+    /** Looks for those peers where the configuration says. */
+    void returnToConfiguration() {
+        unconfirmed.forEach((peer, move) -> canLocate(peer, move.to()));
     }
 
     private void locate(Member member) {
@@ -55,6 +85,7 @@ final class Whereabouts {
 
     /** A peer says where it is. */
     void onHello(int peer, String address) {
+        unconfirmed.remove(peer);
         if (!address.isEmpty() && !address.equals(transport.addressOf(peer))) {
             canLocate(peer, address);
         }
@@ -89,6 +120,7 @@ final class Whereabouts {
 
     /** This peer belongs to no group here, and is silent. */
     void forget(int peer) {
+        unconfirmed.remove(peer);
         rows.takeBack(peer);
         transport.forget(peer);
     }

@@ -175,6 +175,23 @@ class MembersTest {
     }
 
     @Test
+    @DisplayName("a node that lacks a leader looks for a silent member at its old and its new address in turn")
+    void bothAddressesOfAnUnconfirmedMoveAreTried() {
+        final AgentGroup group = named(3);
+        isolate(group, 3);
+        group.network.port(2).locate(3, "known");
+        assertInstanceOf(ChangeOutcome.Done.class, outcome(group, Change.move(3, "configured")));
+        isolate(group, 1);
+        for (final String address : List.of("configured", "known", "configured", "known")) {
+            group.runsUntil(() -> group.network.port(2).addressOf(3).equals(address), "node 2 tries " + address);
+        }
+        group.network.heal();
+        isolate(group, 3);
+        group.runsFor(2_000);
+        assertEquals("configured", group.network.port(2).addressOf(3));
+    }
+
+    @Test
     @DisplayName("a learner whose log does not name its leader yet answers no linearizable read once it is cut off")
     void aLearnerThatIsCutOffFromAnUnnamedLeaderAnswersNoRead() {
         final AgentGroup group = named(3);
