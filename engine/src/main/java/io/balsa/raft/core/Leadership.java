@@ -5,6 +5,7 @@ final class Leadership {
     private final RaftState state;
     private final LogTerms log;
     private final Peers peers;
+    private final Electorate electorate;
     private final Effects effects;
     private final LeaderReplication replication;
     private final Commitment commitment;
@@ -24,6 +25,7 @@ final class Leadership {
         this.state = state;
         this.log = log;
         this.peers = peers;
+        this.electorate = electorate;
         this.effects = effects;
         this.commitment = commitment;
         this.ownDisk = ownDisk;
@@ -73,6 +75,8 @@ final class Leadership {
         if (removedNs == 0 && reconfiguration.isRemoved()) {
             removedNs = Math.max(1, nowNs);
             handOver.begin(RaftState.NOBODY, nowNs);
+        } else if (removedNs != 0 && electorate.namesSelf()) {
+            removedNs = 0; // it was added again before another server took over
         }
         handOver.onTime(nowNs);
         final boolean roundIsWanted = rounds.isWanted();

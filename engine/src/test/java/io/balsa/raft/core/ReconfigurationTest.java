@@ -100,6 +100,14 @@ class ReconfigurationTest {
     }
 
     @Test
+    @DisplayName("a leader that is removed, and added again before another one leads, goes on")
+    void aRemovedLeaderThatIsAddedAgainGoesOn() {
+        final Server leader = removedLeader().hears(ack(2, 3), ack(3, 3)).committed(3).changesTo(1, 2, 3);
+        leader.waits(TIMEOUT_MS).waits(TIMEOUT_MS).hasRole(Role.LEADER);
+        assertTrue(leader.core().takesCommands());
+    }
+
+    @Test
     @DisplayName("a leader that is removed confirms no read by itself")
     void aRemovedLeaderConfirmsNoReadByItself() {
         final Server leader = removedLeader();

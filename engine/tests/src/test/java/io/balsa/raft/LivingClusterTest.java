@@ -79,6 +79,12 @@ class LivingClusterTest {
     }
 
     @Test
+    @DisplayName("a leader that has removed itself is added again, and becomes the only voter")
+    void aRemovedLeaderIsAddedAgain() {
+        assertTrue(simulation.run(1_055_864).changes() > 0);
+    }
+
+    @Test
     void membersChangeAndLeadersHandOver() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertTrue(totals.changes() > 20 && totals.successions() > 1, totals.toString());
