@@ -66,7 +66,7 @@
     <field name="configurationIndex" id="17" type="int64" sinceVersion="2" description="of the newest one it has"/>
     <field name="wish" id="18" type="Wish" sinceVersion="2"/>
     <field name="standingHere" id="19" type="StandingHere" sinceVersion="2"/>
-    <field name="leaderId" id="22" type="uint16" sinceVersion="3" description="whom the sender follows, see leaderAt"/>
+    <field name="leaderId" id="22" type="uint16" sinceVersion="3" description="whom the sender follows, or a candidate where it has long lacked a leader, see leaderAt"/>
     <data name="advertised" id="4" type="varAsciiEncoding"/>
     <data name="at" id="20" type="varAsciiEncoding" sinceVersion="2" description="where the sender is to be found"/>
     <data name="voters" id="21" type="varDataEncoding" sinceVersion="2"

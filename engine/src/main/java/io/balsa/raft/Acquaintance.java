@@ -10,6 +10,8 @@ import io.balsa.raft.spi.Transport;
 final class Acquaintance implements Rows.Table {
     /** Election timeouts that a server which is no member may be silent and still be known here. */
     private static final int STRANGER_TIMEOUTS = 10;
+    /** After so many questions for the leader, elections are taken to fail for want of addresses. */
+    private static final int VAIN_QUESTIONS = 5;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -21,6 +23,7 @@ final class Acquaintance implements Rows.Table {
     private final long electionTimeoutNs;
     /** When this node asks its peers for the leader, unless it hears one before; 0 while it does. */
     private long askNs;
+    private long questions;
     /** When each row was first seen in use; 0 before that. */
     private final long[] givenNs = new long[Rows.MAX];
 
@@ -80,11 +83,14 @@ final class Acquaintance implements Rows.Table {
         if (!core.belonging().lacksLeader()) {
             if (askNs != 0) {
                 whereabouts.returnToConfiguration();
+                whereabouts.nameCandidate(false);
+                questions = 0;
             }
             askNs = 0;
         } else if (nowNs >= askNs) {
             if (askNs != 0) {
                 whereabouts.tryOtherAddresses();
+                whereabouts.nameCandidate(++questions >= VAIN_QUESTIONS);
                 links.greetAgain();
             }
             askNs = nowNs + 2 * electionTimeoutNs;

@@ -66,6 +66,11 @@ final class Greetings {
         return belongs && whereabouts.welcomes(envelope.from(), hello.at());
     }
 
+    /** A peer asks for a vote; greetings may tell others where it is. */
+    void onCandidate(int peer) {
+        whereabouts.onCandidate(peer);
+    }
+
     /** Whether the log says who belongs to the group, or this node is new to it. */
     boolean mayComeFromAnybody() {
         return configurations.newestIndex() > 0 || core.belonging().asksToJoin();

@@ -190,6 +190,7 @@ final class Inbox implements Transport.FrameHandler {
                 core.onRequestVote(envelope.from(), requestVote.term(), requestVote.lastLogIndex(),
                     requestVote.lastLogTerm(), requestVote.preVote() == BooleanType.YES, admitsUs(),
                     isHandOver(), nowNs);
+                greetings.onCandidate(envelope.from());
                 if (credentials.isRemoved(row, core.commitIndex())) {
                     greet(); // which tells it
                 }

@@ -55,7 +55,7 @@ final class Introduction implements Outbox.Words {
 
     @Override
     public void writeTo(HelloEncoder hello, int row, String advertised) {
-        final int leader = core.belonging().leaderHeard();
+        final int leader = core.belonging().lacksLeader() ? whereabouts.contact() : core.belonging().leaderHeard();
         hello.term(core.currentTerm()).keptTerm(keptTerm).keptIndex(keptIndex)
             .lastLogIndex(core.lastIndex()).lastLogTerm(core.lastTerm())
             .recovers(recovers ? BooleanType.YES : BooleanType.NO).countsWhen(countsWhen)

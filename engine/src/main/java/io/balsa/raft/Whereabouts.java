@@ -13,11 +13,16 @@ import io.balsa.raft.spi.Transport;
  * It may be older than the address that it replaces, so a node that lacks a leader tries both in turn.
  */
 final class Whereabouts {
+    private static final int NONE = -1;
+
     private final Transport transport;
     private final Rows rows;
     private final int selfId;
     /** The peers that a configuration has moved, and that have not greeted since. */
     private final Map<Integer, Move> unconfirmed = new TreeMap<>();
+    /** The last server that asked for a vote, and the one that greetings name in place of a leader. */
+    private int lastCandidate = NONE;
+    private int contact = NONE;
 
     private record Move(String from, String to) {
     }
@@ -91,12 +96,31 @@ final class Whereabouts {
         }
     }
 
+    /** A peer asks for a vote or a pre-vote. */
+    void onCandidate(int peer) {
+        lastCandidate = peer;
+    }
+
+    /**
+     * Has greetings name the last candidate since the previous call, or none. A voter that lags and has moved may be
+     * needed by a candidate that it has never heard of.
+     */
+    void nameCandidate(boolean wanted) {
+        contact = wanted ? lastCandidate : NONE;
+        lastCandidate = NONE;
+    }
+
+    /** The server that greetings name while no leader is heard; negative for none. */
+    int contact() {
+        return contact;
+    }
+
     /** Where this peer is looked for; empty where that is not known. */
     String addressOf(int peer) {
         return transport.addressOf(peer);
     }
 
-    /** A peer follows this leader, and says where it is, to a node that has not heard of that leader. */
+    /** A peer says where its leader is, or a candidate, to a node that lacks a leader. */
     void onLeader(int leader, String address) {
         if (rows.rowOf(leader) >= 0) {
             onHello(leader, address);

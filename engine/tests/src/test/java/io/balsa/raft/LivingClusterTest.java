@@ -85,6 +85,12 @@ class LivingClusterTest {
     }
 
     @Test
+    @DisplayName("a voter that lags and has moved is found by a candidate that it has never heard of")
+    void aCandidateFindsAVoterThatLagsAndHasMoved() {
+        assertTrue(simulation.run(1_063_240).changes() > 0);
+    }
+
+    @Test
     void membersChangeAndLeadersHandOver() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertTrue(totals.changes() > 20 && totals.successions() > 1, totals.toString());

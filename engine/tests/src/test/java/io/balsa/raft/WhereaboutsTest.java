@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.spi.Storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.raft.wire.BooleanType;
@@ -49,6 +50,15 @@ class WhereaboutsTest {
         group.network.port(3).locate(1, "former");
         group.runsFor(3_000);
         assertEquals(1, group.agent(3).status().leaderId());
+    }
+
+    @Test
+    void twoVotersWithoutALeaderFindEachOtherThroughAServerWithoutAVote() {
+        final AgentGroup group = group(3);
+        group.network.port(2).locate(3, "former");
+        group.network.port(3).locate(2, "former");
+        group.restarts(1, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTE_LOST));
+        group.runsUntil(() -> group.agent(2).status().leaderId() > 1, "node 2 or 3 leads");
     }
 
     @Test
