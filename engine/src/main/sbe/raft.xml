@@ -72,7 +72,7 @@
     <data name="voters" id="21" type="varDataEncoding" sinceVersion="2"
           description="the ids, 2 bytes each, of those that decide by its newest configuration"/>
     <data name="leaderAt" id="23" type="varAsciiEncoding" sinceVersion="3"
-          description="where that leader is to be found; empty: the sender follows none"/>
+          description="where that server is to be found; empty: the sender names none"/>
   </sbe:message>
 
   <sbe:message name="RequestVote" id="2" description="Figure 2, RequestVote RPC; preVote: thesis 9.6">

@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.spi.Storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.balsa.raft.spi.Storage;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.EnvelopeEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
