@@ -91,6 +91,12 @@ class LivingClusterTest {
     }
 
     @Test
+    @DisplayName("a leader dies in the cycle in which it commits by a configuration that its follower lacks")
+    void aLeaderDiesAsItCommitsByANewConfiguration() {
+        assertTrue(simulation.run(1_163_314).committed() > 0);
+    }
+
+    @Test
     void membersChangeAndLeadersHandOver() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertTrue(totals.changes() > 20 && totals.successions() > 1, totals.toString());

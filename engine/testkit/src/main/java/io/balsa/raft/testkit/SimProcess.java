@@ -111,9 +111,11 @@ final class SimProcess<R> implements StateMachine<R> {
         try {
             work = agent.doWork(nowNs);
         } catch (KillSwitch.Killed killed) {
+            observeLastCommit();
             node.crash("is killed inside a duty cycle");
             return;
         } catch (StorageException failed) {
+            observeLastCommit();
             stopAfter(failed);
             return;
         } catch (RuntimeException broken) {
@@ -151,6 +153,14 @@ final class SimProcess<R> implements StateMachine<R> {
         final boolean hasLed = before.role() == Role.LEADER && status.role() == Role.LEADER
             && before.term() == status.term();
         world.onStatus(node, life, status, hasLed ? Optional.of(before.members().index()) : Optional.empty());
+    }
+
+    /** Checks what a leader has committed in the cycle that ends it, by a configuration that its followers may lack. */
+    private void observeLastCommit() {
+        final RaftStatus last = agent.status();
+        if (last.role() == Role.LEADER) {
+            world.onCommitted(node, last.commitIndex());
+        }
     }
 
     /** What a log has dropped must be found elsewhere on this very disk. */
