@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.RespServer;
 import io.balsa.kv.store.HeapShare;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Sessions;
 import io.balsa.mmap.MmapConfig;

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 import io.balsa.kv.client.CallException;
 import io.balsa.kv.client.GroupCalls;
-import io.balsa.kv.store.KvReply;
+import io.balsa.kv.data.KvReply;
 import org.jspecify.annotations.NullMarked;
 
 /** Shows and changes the users of a cluster; {@link KvGroup#users} makes one. Calls may throw {@link KvException}. */

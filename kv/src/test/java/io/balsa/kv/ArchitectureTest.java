@@ -28,12 +28,18 @@ class ArchitectureTest {
             .layer("server").definedBy("io.balsa.kv.server")
             .layer("resp").definedBy("io.balsa.kv.resp")
             .layer("store").definedBy("io.balsa.kv.store", "io.balsa.kv.wire")
+            .layer("script").definedBy("io.balsa.kv.script..")
+            .layer("command").definedBy("io.balsa.kv.command..")
+            .layer("data").definedBy("io.balsa.kv.data")
             .whereLayer("cli").mayNotBeAccessedByAnyLayer()
             .whereLayer("kv").mayOnlyBeAccessedByLayers("cli")
             .whereLayer("client").mayOnlyBeAccessedByLayers("kv")
             .whereLayer("server").mayOnlyBeAccessedByLayers("kv")
-            .whereLayer("store").mayNotAccessAnyLayer()
-            .whereLayer("resp").mayOnlyAccessLayers("store")
+            .whereLayer("data").mayNotAccessAnyLayer()
+            .whereLayer("command").mayOnlyAccessLayers("data")
+            .whereLayer("script").mayOnlyAccessLayers("command", "data")
+            .whereLayer("store").mayOnlyAccessLayers("script", "command", "data")
+            .whereLayer("resp").mayOnlyAccessLayers("store", "command", "data")
             .check(KV);
     }
 }

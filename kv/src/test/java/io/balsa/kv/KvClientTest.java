@@ -24,12 +24,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.server.CuttingProxy;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.store.Commands;
-import io.balsa.kv.store.Limits;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.Commands;
-import io.balsa.kv.store.Limits;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Test;

@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.RespServer;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;

@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NotLeaderException;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
 
 /**
  * A client's session, and the search for the node that leads. A write keeps its number over every attempt, whichever
@@ -328,7 +328,7 @@ public final class ClientCalls implements AutoCloseable {
                     disconnect(); // the next call logs in again
                     throw denied(Denials.explained(failure));
                 }
-                case STALE, ERR -> answer(failure);
+                case STALE, ERR, WRONGTYPE, VERBATIM -> answer(failure);
                 case TOOLARGE, NOPROTO, EXECABORT, DISKFULL, OOM -> {
                     if (unknown) {
                         throw new CallException(Fate.UNKNOWN, "it may have been executed: " + lastTrouble);

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.store.KvReply;
 
 /** Decides when a call gives up because nodes do not let its client in. One bad certificate must not end it. */
 final class Denials {

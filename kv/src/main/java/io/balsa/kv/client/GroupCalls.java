@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NotLeaderException;
 import io.balsa.kv.resp.RespConnection;
-import io.balsa.kv.store.KvReply;
 
 /**
  * Asks the leader of a group about its members, whichever node is known. What is asked for names an end, so it is asked

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
-import io.balsa.kv.store.KvReply;
 
 /** Keeps the addresses at which a client looks for its group: those it was given, and the members that nodes name. */
 final class KnownNodes {

@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.ReadingWords;
 import io.balsa.kv.resp.RespConnection;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Reading;
 
 /**

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 
 import io.balsa.kv.client.CallException.Fate;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.SnapshotReply;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.spi.RaftException;
 
 /** A connection over which one node takes a snapshot and hands it out, a piece at a time. Not for several threads. */

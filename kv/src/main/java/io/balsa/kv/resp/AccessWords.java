@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Caller;
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.Right;
 import io.balsa.kv.store.User;
 import io.balsa.kv.store.UsersChange;

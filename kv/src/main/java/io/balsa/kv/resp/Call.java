@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvView;
 import io.balsa.kv.store.Right;
 import io.balsa.kv.store.Users;

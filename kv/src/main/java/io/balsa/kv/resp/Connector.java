@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 
 import io.balsa.aeron.ClusterKey;
-import io.balsa.kv.store.KvReply;
+import io.balsa.kv.data.KvReply;
 
 /** Opens connections to nodes: with or without TLS, and logs in. For any thread. */
 public record Connector(Optional<TlsContext> tls, Login login) {

@@ -2,7 +2,7 @@ package io.balsa.kv.resp;
 
 import java.io.IOException;
 
-import io.balsa.kv.store.KvReply;
+import io.balsa.kv.data.KvReply;
 
 /** Ends a login at a node that names another one as the leader. */
 public final class NotLeaderException extends IOException {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-import io.balsa.kv.store.Decimal;
+import io.balsa.kv.data.Decimal;
 import io.balsa.raft.Reading;
 
 /** Translates between a {@link Reading} and {@code BALSA.READS}, the command that switches a connection to it. */

@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.Limits;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.netty.handler.codec.redis.ArrayHeaderRedisMessage;
 import io.netty.handler.codec.redis.BulkStringHeaderRedisMessage;
 import io.netty.handler.codec.redis.BulkStringRedisContent;

@@ -2,8 +2,8 @@ package io.balsa.kv.resp;
 
 import java.util.OptionalInt;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Change;
 import io.balsa.raft.Reading;
 

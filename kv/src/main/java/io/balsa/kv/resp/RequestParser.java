@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.Request.OfConnection.Replies;
 import io.balsa.kv.resp.Request.OfConnection.Transaction;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.Limits;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.Reading;
 

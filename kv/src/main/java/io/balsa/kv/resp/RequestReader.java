@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.Limits;
 
 /**
  * Turns a client's bytes into requests: arrays of bulk strings, or lines that a person types, which may end in LF alone

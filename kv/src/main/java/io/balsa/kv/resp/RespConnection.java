@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Caller;
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
 
 /**
  * A connection to a node as its client, in direct mode: that node answers for itself or says who leads. Not for several

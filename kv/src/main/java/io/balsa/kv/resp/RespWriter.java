@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
 
 /** Writes RESP2 through a buffer of fixed size; a long value goes straight to the stream. Not for several threads. */
 public final class RespWriter {
@@ -30,6 +30,13 @@ public final class RespWriter {
             case KvReply.Int number -> header(':', number.value());
             case KvReply.Bulk bulk -> bulk(bulk.value());
             case KvReply.Values values -> strings(values.values());
+            case KvReply.Real real -> bulk(ascii(real.text()));
+            case KvReply.Many many -> {
+                array(many.shape() == KvReply.Shape.ABSENT ? -1 : many.items().size());
+                for (final KvReply item : many.items()) {
+                    reply(item);
+                }
+            }
             case KvReply.Failure failure -> error(failure);
         }
     }
@@ -46,7 +53,7 @@ public final class RespWriter {
         header('*', length);
     }
 
-    /** @param value null: absent */
+    /** Writes a bulk string; null is the absent one. */
     public void bulk(byte[] value) throws IOException {
         if (value == null) {
             put(ABSENT);
@@ -68,8 +75,8 @@ public final class RespWriter {
 
     private void error(KvReply.Failure failure) throws IOException {
         // A line break inside would end the reply early, and the rest would be read as another one.
-        final String line = failure.message().replace('\r', ' ').replace('\n', ' ');
-        put(("-" + failure.code() + " " + line + "\r\n").getBytes(StandardCharsets.UTF_8));
+        final String line = failure.line().replace('\r', ' ').replace('\n', ' ');
+        put(("-" + line + "\r\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private void header(char type, long number) throws IOException {

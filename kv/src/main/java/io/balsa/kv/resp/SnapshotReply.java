@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.balsa.kv.store.KvReply;
+import io.balsa.kv.data.KvReply;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import org.agrona.concurrent.UnsafeBuffer;

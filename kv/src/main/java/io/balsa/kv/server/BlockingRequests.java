@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.Control;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Membership;

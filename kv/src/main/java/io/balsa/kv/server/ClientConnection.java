@@ -6,9 +6,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HttpException;
 import io.balsa.kv.resp.RespWriter;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**

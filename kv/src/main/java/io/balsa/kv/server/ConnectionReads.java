@@ -2,10 +2,10 @@ package io.balsa.kv.server;
 
 import java.time.Duration;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.ReadingWords;
 import io.balsa.kv.resp.Request;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Reading;
 
 /**

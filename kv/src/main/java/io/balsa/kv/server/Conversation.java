@@ -2,12 +2,12 @@ package io.balsa.kv.server;
 
 import java.util.Optional;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.ReadingWords;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.OfConnection.Replies;
 import io.balsa.kv.resp.Request.OfConnection.Transaction;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Reading;
 
 /**

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 import com.google.gson.JsonParseException;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 

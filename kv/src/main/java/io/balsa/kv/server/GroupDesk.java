@@ -7,10 +7,10 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.Request;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.KvReply.Code;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;

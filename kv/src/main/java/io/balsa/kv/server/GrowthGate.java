@@ -2,9 +2,9 @@ package io.balsa.kv.server;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.HeapShare;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.KvView;
 

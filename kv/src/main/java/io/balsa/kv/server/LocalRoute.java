@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.CommandEncoder;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.KvView;
 import io.balsa.kv.store.Right;

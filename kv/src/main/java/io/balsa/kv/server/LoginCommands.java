@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.KeyProof;
 import io.balsa.kv.store.Caller;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.User;
 import io.balsa.kv.store.Users;
 

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.store.Caller;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.Right;
 import io.balsa.kv.store.Users;
 

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Route.Attempt;
 import io.balsa.kv.server.Route.Result;
 import io.balsa.kv.store.Caller;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.KvReply.Code;
 
 /**
  * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile.

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.Outcome;
 
@@ -183,7 +183,8 @@ final class RemoteRoute implements Route {
             return new Result.Answered(reply);
         }
         return switch (failure.code()) {
-            case ERR, STALE, SEQUENCE, SESSIONEXPIRED, NOPROTO, EXECABORT -> new Result.Answered(reply);
+            case ERR, STALE, SEQUENCE, SESSIONEXPIRED, NOPROTO, EXECABORT, WRONGTYPE, VERBATIM ->
+                new Result.Answered(reply);
             case NOTLEADER, OVERLOADED, UNAVAILABLE -> new Result.Refused(failure, true);
             case TOOLARGE, DISKFULL, OOM, NOAUTH, NOPERM, WRONGPASS -> new Result.Refused(failure, false);
             case UNKNOWN -> new Result.Lost(failure.message());

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.SealStatus;
-import io.balsa.kv.store.KvReply;
+import io.balsa.kv.data.KvReply;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Completion;

@@ -6,6 +6,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.ProtocolException;
@@ -15,9 +18,6 @@ import io.balsa.kv.resp.RequestParser;
 import io.balsa.kv.resp.RequestReader;
 import io.balsa.kv.resp.RespWriter;
 import io.balsa.kv.store.Caller;
-import io.balsa.kv.store.Decimal;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.Limits;
 
 /**
  * What a connection has read and not answered yet: some requests in their order, and what their answers look like. Not

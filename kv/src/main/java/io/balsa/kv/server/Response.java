@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.RespWriter;
-import io.balsa.kv.store.KvReply;
 
 /** Writes the answer to one request. Unlike a {@link KvReply} it may have arrays within arrays. */
 @FunctionalInterface

@@ -1,9 +1,9 @@
 package io.balsa.kv.server;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.Outcome;
 
 /**

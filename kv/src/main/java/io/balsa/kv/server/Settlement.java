@@ -3,10 +3,10 @@ package io.balsa.kv.server;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.server.Route.Attempt;
 import io.balsa.kv.server.Route.Result;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.KvReply.Code;
 
 /** Finds out what became of writes that were under way behind one that has no answer. */
 final class Settlement {

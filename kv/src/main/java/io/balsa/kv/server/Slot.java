@@ -1,8 +1,8 @@
 package io.balsa.kv.server;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
-import io.balsa.kv.store.KvReply;
 
 /** One request of a pipeline on its way to an answer. */
 final class Slot {

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.SnapshotReply;
-import io.balsa.kv.store.KvReply;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
 
 /**

@@ -2,6 +2,7 @@ package io.balsa.kv.store;
 
 import java.nio.ByteOrder;
 
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.AsUserDecoder;
 import io.balsa.kv.wire.ChangeUsersDecoder;
 import io.balsa.kv.wire.CloseSessionDecoder;

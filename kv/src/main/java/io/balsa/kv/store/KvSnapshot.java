@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.raft.spi.StateMachine;
 
 /**

@@ -9,6 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.AsUserDecoder;
 import io.balsa.kv.wire.ChangeUsersDecoder;
 import io.balsa.kv.wire.CloseSessionDecoder;

@@ -6,6 +6,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
 import org.pcollections.TreePMap;
 

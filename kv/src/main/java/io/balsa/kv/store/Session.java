@@ -1,5 +1,8 @@
 package io.balsa.kv.store;
 
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.KvReply;
+
 /** One client's part of the replicated state: what it executed last, and the replies it may still ask for again. */
 final class Session {
     private static final int INITIAL_SLOTS = 2;

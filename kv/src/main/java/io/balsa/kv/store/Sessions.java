@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.data.KvReply;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.pcollections.TreePMap;
 

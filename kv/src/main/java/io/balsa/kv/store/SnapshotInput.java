@@ -8,6 +8,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+
 /** Reads what {@link SnapshotOutput} wrote, and trusts none of it: a length that cannot be is not allocated. */
 final class SnapshotInput {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -68,6 +71,10 @@ final class SnapshotInput {
     }
 
     KvReply reply() throws IOException {
+        return reply(0);
+    }
+
+    private KvReply reply(int depth) throws IOException {
         final byte kind = part();
         return switch (kind) {
             case 1 -> KvReply.Ok.OK;
@@ -76,6 +83,8 @@ final class SnapshotInput {
             case 4 -> bulk(value());
             case 5 -> values();
             case 6 -> new KvReply.Failure(code(text()), text());
+            case 7 -> new KvReply.Real(text());
+            case 8 -> many(depth + 1);
             default -> throw damaged("there is no reply of kind " + kind);
         };
     }
@@ -93,12 +102,27 @@ final class SnapshotInput {
     }
 
     private KvReply values() throws IOException {
-        final int count = count("values of one reply", Limits.ARGUMENTS);
+        final int count = count("values of one reply", Limits.REPLY_VALUES);
         final List<byte[]> values = new ArrayList<>(believed(count));
         for (int i = 0; i < count; i++) {
             values.add(value());
         }
         return new KvReply.Values(values);
+    }
+
+    private KvReply many(int depth) throws IOException {
+        final long id = number();
+        final KvReply.Shape shape = Arrays.stream(KvReply.Shape.values()).filter(known -> known.id() == id).findAny()
+            .orElseThrow(() -> damaged("there is no reply of shape " + id));
+        if (depth > Limits.REPLY_DEPTH) {
+            throw damaged("a reply nests deeper than " + Limits.REPLY_DEPTH);
+        }
+        final int count = count("values of one reply", Limits.REPLY_VALUES);
+        final List<KvReply> items = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            items.add(reply(depth));
+        }
+        return new KvReply.Many(shape, items);
     }
 
     private byte[] value() throws IOException {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
+import io.balsa.kv.data.KvReply;
+
 /** The words of {@link KvSnapshot}'s format, written to a stream that buffers them. */
 final class SnapshotOutput {
     private final OutputStream out;
@@ -50,6 +52,18 @@ final class SnapshotOutput {
                 number(values.values().size());
                 for (final byte[] value : values.values()) {
                     value(value);
+                }
+            }
+            case KvReply.Real real -> {
+                number(7);
+                text(real.text());
+            }
+            case KvReply.Many many -> {
+                number(8);
+                number(many.shape().id());
+                number(many.items().size());
+                for (final KvReply item : many.items()) {
+                    reply(item);
                 }
             }
             case KvReply.Failure failure -> {

@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.LongConsumer;
 
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.HeapCost;
 import org.pcollections.TreePMap;
 
 /**

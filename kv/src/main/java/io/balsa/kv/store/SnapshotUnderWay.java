@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.kv.data.HeapCost;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 

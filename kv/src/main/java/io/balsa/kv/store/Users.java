@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.KvReply;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /** Holds all users at one moment, as part of the replicated state, and decides what a caller may do. Immutable. */

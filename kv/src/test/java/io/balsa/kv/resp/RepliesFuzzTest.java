@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.store.Commands;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.Limits;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;

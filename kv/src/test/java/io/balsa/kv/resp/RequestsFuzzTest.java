@@ -14,12 +14,12 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.RequestReader.RawRequest;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Commands;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
-import io.balsa.kv.store.Limits;
 import io.balsa.kv.store.Users;
 import io.balsa.kv.store.UsersChange;
 import io.balsa.raft.testkit.fuzz.Allocation;

@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.RequestParser;
 import io.balsa.kv.resp.RequestReader;
-import io.balsa.kv.store.KvReply;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +47,8 @@ class ConversationTest {
             case KvReply.Bulk bulk ->
                 bulk.value() == null ? "absent" : new String(bulk.value(), StandardCharsets.US_ASCII);
             case KvReply.Values values -> "values";
+            case KvReply.Real real -> real.text();
+            case KvReply.Many many -> "many";
         };
     }
 

@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.KvReply.Code;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.testkit.LabGroup;
 import io.balsa.raft.testkit.ParallelSeeds;

@@ -21,9 +21,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.store.Commands;
-import io.balsa.kv.store.Limits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.store.Commands;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.Sessions;
 import io.balsa.kv.wire.OpCode;
 import org.junit.jupiter.api.AfterEach;

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.FakeCluster.Fate;
-import io.balsa.kv.store.Limits;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.Route.Attempt;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.Completion;

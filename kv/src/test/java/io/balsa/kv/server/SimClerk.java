@@ -6,10 +6,10 @@ import static io.balsa.kv.store.Commands.text;
 
 import java.util.Arrays;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.store.Command;
-import io.balsa.kv.store.KvReply;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.testkit.checks.Violation;
 
@@ -134,7 +134,7 @@ public final class SimClerk {
                     }
                     case UNAVAILABLE, UNKNOWN -> tryAnother();
                     case ERR, TOOLARGE, STALE, SEQUENCE, SESSIONEXPIRED, DISKFULL, OOM, NOPROTO, EXECABORT, NOAUTH,
-                        NOPERM, WRONGPASS ->
+                        NOPERM, WRONGPASS, WRONGTYPE, VERBATIM ->
                         throw new Violation("a client that keeps to the rules is answered " + failure);
                 }
             } else {

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.server.Route.Attempt;
 import io.balsa.kv.server.Route.Result;
-import io.balsa.kv.store.KvReply;
-import io.balsa.kv.store.KvReply.Code;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;

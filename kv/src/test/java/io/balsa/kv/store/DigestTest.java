@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;

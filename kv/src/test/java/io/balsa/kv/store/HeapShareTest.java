@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.kv.data.KvReply;
 import org.junit.jupiter.api.Test;
 
 /** Replies are equal when they say the same, wherever their bytes lie. */

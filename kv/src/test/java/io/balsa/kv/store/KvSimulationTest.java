@@ -9,7 +9,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-import io.balsa.kv.store.KvReply.Code;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Seeds;

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;

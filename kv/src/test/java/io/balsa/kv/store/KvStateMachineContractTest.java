@@ -2,6 +2,7 @@ package io.balsa.kv.store;
 
 import java.util.random.RandomGenerator;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.contract.StateMachineContract;
 

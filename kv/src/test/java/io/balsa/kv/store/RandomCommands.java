@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.wire.OpCode;
 import org.agrona.DirectBuffer;
 
@@ -28,7 +29,7 @@ final class RandomCommands {
             case 0 -> Commands.open();
             case 1 -> random.nextInt(4) == 0 ? Commands.close(client) : Commands.open();
             default -> {
-                final long sequence = 1 + random.nextInt(8);
+                final long sequence = 1L + random.nextInt(8);
                 yield Commands.execute(client, sequence, sequence - 1 - random.nextInt(6), operation());
             }
         };

@@ -19,7 +19,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-import io.balsa.kv.store.KvReply.Code;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;

@@ -20,6 +20,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 import io.balsa.kv.Backup;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.AsUserEncoder;
 import io.balsa.kv.wire.MessageHeaderEncoder;
 import io.balsa.kv.wire.OpCode;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.wire.OpCode;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -94,6 +95,9 @@ final class StoredCommands {
             case KvReply.Text text -> "+" + text.text();
             case KvReply.Int number -> ":" + number.value();
             case KvReply.Bulk bulk -> "$" + text(bulk.value());
+            case KvReply.Real real -> "," + real.text();
+            case KvReply.Many many ->
+                many.shape() + many.items().stream().map(StoredCommands::text).toList().toString();
             case KvReply.Values values -> "*" + values.values().stream().map(StoredCommands::text).toList();
             case KvReply.Failure failure -> "-" + failure.code() + " " + failure.message();
         };

@@ -1,4 +1,4 @@
-package io.balsa.kv.store;
+package io.balsa.kv.data;
 
 import java.util.Arrays;
 import java.util.List;
@@ -6,14 +6,16 @@ import java.util.List;
 /** What an operation answers: the result of the state machine, and the value of a RESP reply. */
 public sealed interface KvReply {
     /** How many bytes of memory keeping this reply for a retry costs, about. */
-    default int keptBytes() {
+    default long keptBytes() {
         return switch (this) {
             case Ok ok -> 0;
-            case Text text -> 64 + text.text.length();
+            case Text text -> 64L + text.text.length();
             case Int number -> 16;
-            case Bulk bulk -> bulk.value == null ? 0 : 32 + bulk.value.length;
-            case Values values -> values.values.stream().mapToInt(v -> v == null ? 8 : 24 + v.length).sum();
-            case Failure failure -> 64 + failure.message.length();
+            case Bulk bulk -> bulk.value == null ? 0 : 32L + bulk.value.length;
+            case Values values -> values.values.stream().mapToLong(v -> v == null ? 8 : 24L + v.length).sum();
+            case Real real -> 64L + real.text.length();
+            case Many many -> 48 + many.items.stream().mapToLong(item -> 8 + item.keptBytes()).sum();
+            case Failure failure -> 64L + failure.message.length();
         };
     }
 
@@ -28,8 +30,8 @@ public sealed interface KvReply {
 
     /** A count, a length, a flag or a sum. */
     record Int(long value) implements KvReply {
-        static final Int ZERO = new Int(0);
-        static final Int ONE = new Int(1);
+        public static final Int ZERO = new Int(0);
+        public static final Int ONE = new Int(1);
     }
 
     /** One value; null where there is none. The array is shared with the store: never changed. */
@@ -62,6 +64,41 @@ public sealed interface KvReply {
         }
     }
 
+    /** Holds a floating-point number as Redis spells it: a double in RESP3, a bulk string in RESP2. */
+    record Real(String text) implements KvReply {
+    }
+
+    /** Holds replies within a reply. In RESP2 every shape is one flat array. */
+    record Many(Shape shape, List<KvReply> items) implements KvReply {
+        public static final Many ABSENT = new Many(Shape.ABSENT, List.of());
+
+        public static Many array(KvReply... items) {
+            return new Many(Shape.ARRAY, List.of(items));
+        }
+    }
+
+    /** Says what RESP3 makes of several replies. */
+    enum Shape {
+        ARRAY(1), SET(2),
+        /** Keys and values in turn. */
+        MAP(3),
+        /** Items of which each two make an inner array, as members with their scores. */
+        PAIRS(4),
+        /** The null array; it has no items. */
+        ABSENT(5);
+
+        private final int id;
+
+        Shape(int id) {
+            this.id = id;
+        }
+
+        /** Returns the number that stands for it in snapshots and digests. */
+        public int id() {
+            return id;
+        }
+    }
+
     /** An error: on the wire {@code -CODE message}. */
     record Failure(Code code, String message) implements KvReply {
         private static final String OOM_MARK = "OOM ";
@@ -76,6 +113,11 @@ public sealed interface KvReply {
          */
         public Failure forSessions() {
             return code == Code.OOM ? new Failure(Code.DISKFULL, OOM_MARK + message) : this;
+        }
+
+        /** Returns the error as a client reads it, without the leading minus. */
+        public String line() {
+            return code == Code.VERBATIM ? message : code + " " + message;
         }
 
         /** Returns what a node sent with these words. */
@@ -121,6 +163,10 @@ public sealed interface KvReply {
         /** The user lacks the right. Not executed. */
         NOPERM,
         /** A login failed. */
-        WRONGPASS
+        WRONGPASS,
+        /** The key holds another type than the command needs. Final. */
+        WRONGTYPE,
+        /** The message is the whole line, its first word included: an error of a script, NOSCRIPT, BUSYKEY. Final. */
+        VERBATIM
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.kv.store;
+package io.balsa.kv.data;
 
 import java.lang.management.ManagementFactory;
 
@@ -11,7 +11,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
  * @param regionBytes of a region of the G1 collector, 0 with another one: an array of more than half a region gets
  *                    whole regions for itself
  */
-record HeapCost(int nodeBytes, long regionBytes) {
+public record HeapCost(int nodeBytes, long regionBytes) {
     /** Header and length of an array, as of most objects: less with the newest JVMs' options. */
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final int ALIGNMENT = 8;
@@ -21,7 +21,7 @@ record HeapCost(int nodeBytes, long regionBytes) {
     /** Measured: the object, its two arrays, and its places in two tables. */
     private static final int SESSION_BYTES = 256;
 
-    static final HeapCost HERE = ofThisJvm();
+    public static final HeapCost HERE = ofThisJvm();
 
     private static HeapCost ofThisJvm() {
         try {
@@ -35,21 +35,21 @@ record HeapCost(int nodeBytes, long regionBytes) {
         }
     }
 
-    long pair(byte[] key, byte[] value) {
+    public long pair(byte[] key, byte[] value) {
         return pair(key.length, value.length);
     }
 
-    long pair(int keyLength, int valueLength) {
+    public long pair(int keyLength, int valueLength) {
         return nodeBytes + array(keyLength) + array(valueLength);
     }
 
-    long array(int length) {
+    public long array(int length) {
         final long bytes = (long) ARRAY_HEADER_BYTES + length + ALIGNMENT - 1 & -ALIGNMENT;
         return regionBytes == 0 || bytes <= regionBytes / 2 ? bytes
             : (bytes + regionBytes - 1) / regionBytes * regionBytes;
     }
 
-    static long sessions(int count) {
+    public static long sessions(int count) {
         return (long) count * SESSION_BYTES;
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.kv.store;
+package io.balsa.kv.data;
 
 import java.nio.charset.StandardCharsets;
 

@@ -1,4 +1,4 @@
-package io.balsa.kv.store;
+package io.balsa.kv.data;
 
 import io.balsa.raft.spi.RaftLog;
 
@@ -20,6 +20,9 @@ public final class Limits {
     public static final int ENVELOPE_BYTES = 256;
     /** A reply of several values or keys. Bounds what one small request can make a node hold for a slow reader. */
     public static final int REPLY_BYTES = 16 << 20;
+    /** How many values one reply holds, and how deep its arrays nest. */
+    public static final int REPLY_VALUES = 1 << 19;
+    public static final int REPLY_DEPTH = 32;
     /** How many keys one KEYS, SCAN step or BALSA.RANGE names. */
     public static final int RANGE_KEYS = 10_000;
     /** How many bytes of keys one SCAN step or BALSA.RANGE names; the first key always fits. */

@@ -1,4 +1,4 @@
-package io.balsa.kv.store;
+package io.balsa.kv.data;
 
 import io.balsa.raft.spi.StateHash;
 
@@ -6,28 +6,28 @@ import io.balsa.raft.spi.StateHash;
  * 64-bit digests of what the store holds, the same on every machine. The digest of a collection is the sum of its
  * elements' digests: it does not depend on their order, and one element is exchanged without a look at the others.
  */
-final class Digest {
+public final class Digest {
     private Digest() {
     }
 
-    static long of(long a, long b) {
+    public static long of(long a, long b) {
         return StateHash.of(a, b);
     }
 
-    static long of(byte[] bytes) {
+    public static long of(byte[] bytes) {
         return StateHash.of(bytes);
     }
 
-    static long of(String text) {
+    public static long of(String text) {
         return StateHash.of(text);
     }
 
     /** One key and its value. */
-    static long of(byte[] key, byte[] value) {
+    public static long of(byte[] key, byte[] value) {
         return of(of(key), of(value));
     }
 
-    static long of(KvReply reply) {
+    public static long of(KvReply reply) {
         return switch (reply) {
             case KvReply.Ok ok -> 1;
             case KvReply.Text text -> of(2, of(text.text()));
@@ -39,6 +39,14 @@ final class Digest {
                     digest = of(digest, of(value));
                 }
                 yield of(5, digest);
+            }
+            case KvReply.Real real -> of(7, of(real.text()));
+            case KvReply.Many many -> {
+                long digest = many.shape().id();
+                for (final KvReply item : many.items()) {
+                    digest = of(digest, of(item));
+                }
+                yield of(8, digest);
             }
             // By name: a code's place among the others may change from version to version.
             case KvReply.Failure failure -> of(of(6, of(failure.code().name())), of(failure.message()));

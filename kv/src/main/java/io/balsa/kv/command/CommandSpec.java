@@ -1,0 +1,67 @@
+package io.balsa.kv.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+import io.balsa.kv.data.KvReply;
+
+/**
+ * Describes one command on keys. Arity and key positions count the name too, as COMMAND reports them.
+ *
+ * @param name    in upper case
+ * @param arity   the number of words, or minus the least number
+ * @param lastKey negative: counted from the end
+ */
+public record CommandSpec(String name, int arity, int firstKey, int lastKey, int keyStep, Set<Trait> traits,
+                          Body body) {
+    /** Says how the store has to run a command. */
+    public enum Trait {
+        /** It may change keys or publish. */
+        WRITES,
+        /** It may add to the state: for each argument its bytes and one element. Refused when the heap is full. */
+        GROWS,
+        /** It may add far more than its arguments hold, so the leader runs it first to learn how much. */
+        AMPLIFIES,
+        /** It only reads, but shows the time, so it goes through the log to get the present one. */
+        SHOWS_TIME,
+        /** Outside transactions and scripts, the node waits for a key where the body answers null. */
+        BLOCKS
+    }
+
+    /** Executes a command. Every member runs it, so the result follows from the keys and the arguments alone. */
+    @FunctionalInterface
+    public interface Body {
+        /**
+         * Returns the reply.
+         *
+         * @param arguments the words after the name, as many as the arity allows
+         * @throws CommandException for every wrong argument or value
+         */
+        KvReply run(Keyspace keys, List<byte[]> arguments);
+    }
+
+    /** Describes a command whose only key is its first argument. */
+    static CommandSpec ofKey(String name, int arity, Body body, Trait... traits) {
+        return new CommandSpec(name, arity, 1, 1, 1, Set.of(traits), body);
+    }
+
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** Tells whether the command takes this many words, its name included. */
+    public boolean takes(int words) {
+        return arity < 0 ? words >= -arity : words == arity;
+    }
+
+    /** Returns the keys that stand at fixed places among the arguments. */
+    public List<byte[]> keys(List<byte[]> arguments) {
+        final List<byte[]> keys = new ArrayList<>();
+        final int last = lastKey < 0 ? arguments.size() + 1 + lastKey : lastKey;
+        for (int i = firstKey; i > 0 && i <= last; i += keyStep) {
+            keys.add(arguments.get(i - 1));
+        }
+        return keys;
+    }
+}

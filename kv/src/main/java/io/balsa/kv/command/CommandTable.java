@@ -1,0 +1,40 @@
+package io.balsa.kv.command;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the commands on keys by their names. */
+public final class CommandTable {
+    private static final int LONGEST_NAME = 32;
+    private static final Map<String, CommandSpec> BY_NAME = Stream.of(StringCommands.ALL)
+        .flatMap(List::stream).collect(Collectors.toUnmodifiableMap(CommandSpec::name, spec -> spec));
+
+    private CommandTable() {
+    }
+
+    /** Returns the command of a name in upper case, or null. */
+    public static CommandSpec find(String name) {
+        return BY_NAME.get(name);
+    }
+
+    /** Returns the command that a client has named, or null. */
+    public static CommandSpec find(byte[] word) {
+        return find(name(word));
+    }
+
+    /** Returns a word in upper case, cut where it is longer than any name. */
+    public static String name(byte[] word) {
+        return new String(word, 0, Math.min(word.length, LONGEST_NAME), US_ASCII).toUpperCase(Locale.ROOT);
+    }
+
+    /** Returns all commands, ordered by name. */
+    public static List<CommandSpec> all() {
+        return BY_NAME.values().stream().sorted(Comparator.comparing(CommandSpec::name)).toList();
+    }
+}

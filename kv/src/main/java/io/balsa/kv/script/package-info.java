@@ -1,0 +1,2 @@
+/** Runs Lua scripts, which reach the keys through commands alone. */
+package io.balsa.kv.script;
