@@ -27,6 +27,7 @@ final class NodeEffects implements Effects, Rows.Table {
     private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
     private final Credentials credentials;
     private final Whereabouts whereabouts;
+    private final NodeEvents events;
 
     private Proposals<?> proposals;
     private Reads reads;
@@ -36,7 +37,8 @@ final class NodeEffects implements Effects, Rows.Table {
 
     NodeEffects(RaftLog log, VoteStore votes, Links links, Outbox outbox, int windowBytes, Applier<?> applier,
                 StateChecks checks, SnapshotSender sender, Stages stages, Credentials credentials,
-                Whereabouts whereabouts, Members newest) {
+                Whereabouts whereabouts, Members newest, NodeEvents events) {
+        this.events = events;
         this.credentials = credentials;
         this.whereabouts = whereabouts;
         this.newest = newest;
@@ -224,6 +226,7 @@ final class NodeEffects implements Effects, Rows.Table {
     @Override
     public void roleChanged(Role role, long term, int leaderId) {
         leader = leaderId;
+        events.role(role, term, leaderId);
         checks.leads(role == Role.LEADER);
         sender.stop();
         if (role == Role.LEADER) {

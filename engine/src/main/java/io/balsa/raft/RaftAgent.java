@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -71,6 +72,7 @@ public final class RaftAgent<R> {
     private final Looks looks;
     private final Applier<R> applier;
     private final Baton baton = new Baton();
+    private final NodeEvents events = new NodeEvents();
     private final RaftLog.PersistedConsumer onPersisted;
 
     private long nowNs;
@@ -120,13 +122,13 @@ public final class RaftAgent<R> {
             2 * config.electionTimeout().toNanos());
         links = new Links(rows, storage.boot(), config.heartbeatInterval().toNanos(), nowNs);
         checks = new StateChecks(config.nodeId(), rows, config.stateHashEvery(), this::voterRows,
-            this::isMajority);
+            this::isMajority, events);
         credentials = new Credentials(links, configurations);
         final Whereabouts whereabouts = new Whereabouts(transport, rows, config.nodeId());
         outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
             identity.storeId(), identity.voter(), config.advertise());
         offLoop = new OffLoop(offLoopExecutor);
-        snapshots = new Snapshots(config, log, storage.snapshots(), offLoop.new Lane());
+        snapshots = new Snapshots(config, log, storage.snapshots(), offLoop.new Lane(), events);
         final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;
         stages = applyClock == null ? Stages.withoutClock() : new Stages(applyClock);
         looks = new Looks(config.maxPending());
@@ -141,7 +143,7 @@ public final class RaftAgent<R> {
         snapshots.newest().ifPresent(applier::restore);
         final Slots slots = new Slots(config.maxPending());
         effects = new NodeEffects(log, storage.votes(), links, outbox, config.windowBytes(), applier, checks,
-            sender, stages, credentials, whereabouts, members);
+            sender, stages, credentials, whereabouts, members, events);
         core = new RaftCore(settings, rows, configurations, storage.votes().currentTerm(), storage.votes().votedFor(),
             recovered.terms(), snapshots.newest().map(Snapshot::index).orElse(0L), effects, random, nowNs);
         credentials.configured(members);
@@ -192,6 +194,7 @@ public final class RaftAgent<R> {
      */
     public int doWork(long cycleNowNs) {
         nowNs = cycleNowNs;
+        events.at(cycleNowNs);
         inbox.at(cycleNowNs);
         reads.at(cycleNowNs, applier.appliedIndex());
         int work = transport.doWork();
@@ -214,6 +217,7 @@ public final class RaftAgent<R> {
             work += transport.doWork(); // messages leave before the state machine takes its time
             stages.sent();
         }
+        events.members(configurations, core.commitIndex());
         final int applied = applier.doWork();
         if (applied == LOOP_IS_GONE) {
             return LOOP_IS_GONE;
@@ -262,6 +266,7 @@ public final class RaftAgent<R> {
             core.onDiskFull(full, nowNs);
             core.onDiskBehind(countsInMemory && room == RaftLog.Room.BUSY);
             outbox.diskIsFull(full);
+            events.disk(full, log);
             receiver.dropWhatIsOvertaken();
             acquaintance.lookForSilentPeers(nowNs);
             registrar.look(nowNs);
@@ -363,6 +368,15 @@ public final class RaftAgent<R> {
     /** As {@link RaftNode#restartStages}. Any thread. */
     public void restartStages() {
         stages.restart();
+    }
+
+    /** Names the receiver of events, before the first cycle. It is called on the loop. */
+    void publishTo(Consumer<RaftEvent> receiver) {
+        events.begin(receiver, core.currentTerm(), nowNs);
+    }
+
+    NodeEvents events() {
+        return events;
     }
 
     /** Lets a watching thread take over the loop while a call of the state machine is slow. */

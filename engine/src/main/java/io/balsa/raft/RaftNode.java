@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -72,6 +73,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     private final LoopIdle idle;
     private final NodeLog log;
     private final Warnings warnings;
+    private final Listeners listeners;
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
     private volatile NodeThread loop;
     /** Given back when the node ends, which takes some memory, also where there is none left. */
@@ -102,6 +104,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         idle = new LoopIdle(storage.log()::onProgress, transport.bell(), config.thrifty());
         log = new NodeLog(GuardedLogger.of(RaftNode.class), name);
         warnings = new Warnings(log, agent);
+        listeners = new Listeners(name, log, InstantSource.system());
+        agent.publishTo(listeners::publish);
     }
 
     /** System.nanoTime() may be negative; the core's clock may not. */
@@ -139,11 +143,13 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     private void startThreads() {
         votes.start();
         try {
+            listeners.logTo(GuardedLogger.of(RaftListener.class));
             second.start();
             first.start(); // last: from here on it is the loop that closes everything
         } catch (Error e) { // no memory for a thread
             ended = true;
             LockSupport.unpark(second);
+            listeners.end();
             votes.close();
             throw e;
         }
@@ -241,6 +247,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
                 log.warn("closes, and waits for the state machine, which is still at entry " + agent.heldUpAt());
             }
         });
+        attempt(agent.events()::resign);
         // Beside each other: a disk may hang and must not keep callers waiting, nor a completion the files open.
         final NodeThread answers = new NodeThread(this, name + "-answers", () -> attempt(agent::answerAll));
         answers.setDaemon(true);
@@ -254,6 +261,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         }
         attempt(offLoop::shutdown); // the storage is closed: what still runs comes to its end by itself
         attempt(() -> status = agent.status());
+        attempt(() -> listeners.publish(new RaftEvent.Stopped(status.appliedIndex(), status.failure())));
+        listeners.end();
         ended = true;
         LockSupport.unpark(loop == first ? second : first);
         Promise.complete(end, status.failure());
@@ -549,6 +558,19 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         agent.restartStages();
     }
 
+    /**
+     * Adds a listener. It first receives the newest events about role, leader, members and disk, so it learns the
+     * present state whenever it is added. {@link #close} gives the listeners a second for their last events.
+     */
+    public void addListener(RaftListener listener) {
+        listeners.add(listener);
+    }
+
+    /** Removes a listener. It may still receive the one event that is being delivered. */
+    public void removeListener(RaftListener listener) {
+        listeners.remove(listener);
+    }
+
     /** The node as it sees itself now, or as it last did if it has stopped or does not answer within a second. */
     public RaftStatus status() {
         final long asked = statusAsked.incrementAndGet();
@@ -597,6 +619,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
                     + "; the rest follows when that returns");
                 log.flush(LOG_NS);
             }
+        }
+        if (ended) {
+            listeners.awaitEnd(LOG_NS);
         }
     }
 

@@ -32,6 +32,7 @@ final class Snapshots {
     private final RaftLog log;
     private final SnapshotStore store;
     private final OffLoop.Lane lane;
+    private final NodeEvents events;
     private Optional<Configurations> configurations = Optional.empty();
     private final SnapshotRequests requests = new SnapshotRequests();
     /** For each peer the snapshot that it was sent and has not been led away from yet, {@link #NOTHING} if none. */
@@ -55,11 +56,12 @@ final class Snapshots {
     private Optional<String> failure = Optional.empty();
     private volatile String worthTelling;
 
-    Snapshots(RaftConfig config, RaftLog log, SnapshotStore store, OffLoop.Lane lane) {
+    Snapshots(RaftConfig config, RaftLog log, SnapshotStore store, OffLoop.Lane lane, NodeEvents events) {
         this.config = config;
         this.log = log;
         this.store = store;
         this.lane = lane;
+        this.events = events;
         heldFrom = new long[Rows.MAX];
         Arrays.fill(heldFrom, NOTHING);
         newest = store.newest();
@@ -160,6 +162,7 @@ final class Snapshots {
             bytesSinceNewest = 0; // nothing has been applied since
             requests.answer(index);
         } else {
+            events.snapshotBegun(index);
             writing = true;
             renewing = false;
             bytesWhenFrozen = bytesSinceNewest;
@@ -173,6 +176,7 @@ final class Snapshots {
     private void saved(Snapshot snapshot) {
         writing = false;
         taken++;
+        events.snapshotTaken(snapshot);
         failure = Optional.empty();
         worthTelling = null;
         become(snapshot);
@@ -193,6 +197,7 @@ final class Snapshots {
         }
         final String why = noMemory ? "this process is out of memory; give it more heap (-Xmx)" : cause.getMessage();
         failure = Optional.of(why);
+        events.snapshotFailed(why);
         tell("no snapshot was taken, the log grows on: " + why);
         requests.refuse(why);
     }
@@ -206,6 +211,7 @@ final class Snapshots {
     /** One that a leader sent is here, whole and durable. */
     void installed(Snapshot snapshot) {
         installed++;
+        events.snapshotInstalled(snapshot);
         worthTelling = null;
         if (snapshot.index() > newest.map(Snapshot::index).orElse(0L)) {
             become(snapshot);

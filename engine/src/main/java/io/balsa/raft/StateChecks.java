@@ -31,6 +31,7 @@ final class StateChecks implements Rows.Table {
     private final Rows rows;
     private final LongSupplier voterRows;
     private final LongPredicate isMajority;
+    private final NodeEvents events;
 
     // Per remembered index, at its number modulo KEPT.
     private final long[] slotIndex = new long[KEPT];
@@ -55,7 +56,9 @@ final class StateChecks implements Rows.Table {
      * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
      * @param isMajority as {@link io.balsa.raft.core.RaftCore#isMajority}
      */
-    StateChecks(int nodeId, Rows rows, int every, LongSupplier voterRows, LongPredicate isMajority) {
+    StateChecks(int nodeId, Rows rows, int every, LongSupplier voterRows, LongPredicate isMajority,
+                NodeEvents events) {
+        this.events = events;
         this.voterRows = voterRows;
         this.every = every;
         this.isMajority = isMajority;
@@ -192,6 +195,7 @@ final class StateChecks implements Rows.Table {
         if (own == agreedHashAt[slot]) {
             verifiedIndex = Math.max(verifiedIndex, index);
         } else if (own != NO_HASH) {
+            events.diverged(verifiedIndex, index, own, agreedHashAt[slot]);
             throw new RaftException("the state of this node differs from that of the majority since some entry in "
                 + range(index) + " (state hash " + Long.toHexString(own) + ", the majority has "
                 + Long.toHexString(agreedHashAt[slot]) + "): this node stops, since it would serve what the others "
@@ -204,6 +208,9 @@ final class StateChecks implements Rows.Table {
     private void disagree(int slot, long index) {
         final String found = "the voters' states differ since some entry in " + range(index) + " (" + describe(slot)
             + ")";
+        if (mismatch.isEmpty()) {
+            events.diverged(verifiedIndex, index, hashes[slot * MEMBERS + SELF], NO_HASH);
+        }
         if (votersFor(slot, NO_HASH) == 0) {
             throw new RaftException(found + " and no majority agrees: this leader stops, since it cannot tell who is "
                 + "right; compare the versions of the state machine on all nodes, mend it and start them again");

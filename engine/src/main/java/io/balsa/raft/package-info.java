@@ -27,6 +27,7 @@
  *   the end        Stop, NodeThread                             members       Members, Registrar, Credentials
  *   callers for    Changes, HandOvers                           addresses     Whereabouts, Acquaintance
  *   reading        Questions, ReadAnswers, Freshness            time          ClusterTime, TimedProposals
+ *   events         NodeEvents, Listeners
  * </pre>
  *
  * <p>Only one thread at a time runs the loop, so its state needs no locks. {@code OffLoop} reads and writes snapshots
@@ -35,7 +36,7 @@
  * which of the two owns it.
  *
  * <p>Code of the program is called in few places: {@code ApplyCall} calls the state machine and functions of its state,
- * {@code Callers} calls completions, {@code NodeLog} calls log handlers. Each clears the interrupt mark that the code
- * may have left, and lets nothing that it throws end a thread.
+ * {@code Callers} calls completions, {@code NodeLog} calls log handlers, {@code Listeners} listeners. Each clears the
+ * interrupt mark that the code may have left, and lets nothing that it throws end a thread.
  */
 package io.balsa.raft;

@@ -219,7 +219,7 @@ final class AgentGroup {
 
     /** Digests are not compared. */
     static StateChecks noChecks(int nodeId, int... peerIds) {
-        return new StateChecks(nodeId, new Rows(peerIds), 0, () -> 0, rows -> false);
+        return new StateChecks(nodeId, new Rows(peerIds), 0, () -> 0, rows -> false, new NodeEvents());
     }
 
     private static long bootOf(int id) {

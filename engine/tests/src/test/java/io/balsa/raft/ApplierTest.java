@@ -21,7 +21,7 @@ class ApplierTest {
     private final RingLog log = new RingLog(1024, 8);
     private final SimSnapshots store = new SimSnapshots();
     private final Snapshots snapshots = new Snapshots(RaftConfig.of(1, List.of(1)), log, store,
-        new OffLoop(Runnable::run).new Lane());
+        new OffLoop(Runnable::run).new Lane(), new NodeEvents());
     private final List<Long> applied = new ArrayList<>();
     private long nowNs;
     private long commitWhileApplying;

@@ -117,7 +117,8 @@ class LookTest {
         final SimSnapshots store = new SimSnapshots();
         final RaftConfig config = RaftConfig.of(1, List.of(1));
         final Applier<Long> applier = new Applier<>(log, store, new Snapshots(config, log, store,
-            new OffLoop(Runnable::run).new Lane()), looks, bank, AgentGroup.noChecks(1), baton, () -> 0, 1,
+            new OffLoop(Runnable::run).new Lane(), new NodeEvents()), looks, bank, AgentGroup.noChecks(1), baton,
+            () -> 0, 1,
             Long.MAX_VALUE);
         applier.answerTo(new Proposals<>(config, null, log, null, new Slots(1), null, new Stages(() -> 0)));
         applier.commitTo(1);

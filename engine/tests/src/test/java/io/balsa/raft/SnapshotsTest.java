@@ -240,7 +240,7 @@ class SnapshotsTest {
         final SimSnapshots store = new SimSnapshots();
         final Ledger ledger = new Ledger(0);
         final Snapshots snapshots = new Snapshots(RaftConfig.of(1, List.of(1)).withSnapshots(100, 0),
-            new RingLog(64, 64), store, new OffLoop(Runnable::run).new Lane());
+            new RingLog(64, 64), store, new OffLoop(Runnable::run).new Lane(), new NodeEvents());
         snapshots.installed(store.save(100, 1, ledger.stateHash(), new TreeSet<>(List.of(1)),
             ledger.freeze().orElseThrow()));
         snapshots.applied(120); // entry 80, whose call lasted all that time

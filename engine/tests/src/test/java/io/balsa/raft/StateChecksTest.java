@@ -227,7 +227,8 @@ class StateChecksTest {
     @Test
     @DisplayName("digests of other places, too old, unknown or none, are passed over; a later majority still decides")
     void whatCannotBeComparedIsPassedOver() {
-        final StateChecks checks = new StateChecks(1, new Rows(2, 3), 10, () -> 0b11, rows -> Long.bitCount(rows) > 1);
+        final StateChecks checks =
+            new StateChecks(1, new Rows(2, 3), 10, () -> 0b11, rows -> Long.bitCount(rows) > 1, new NodeEvents());
         checks.leads(true);
         assertEquals(10, checks.nextAfter(0));
         assertEquals(20, checks.nextAfter(10));
@@ -249,7 +250,8 @@ class StateChecksTest {
     @DisplayName("a member that takes the place of another one has not found what that one found")
     void aNewMemberHasFoundNothing() {
         final Rows rows = new Rows(2, 3, 4, 5);
-        final StateChecks checks = new StateChecks(1, rows, 10, () -> 0b1111, voters -> Long.bitCount(voters) > 2);
+        final StateChecks checks =
+            new StateChecks(1, rows, 10, () -> 0b1111, voters -> Long.bitCount(voters) > 2, new NodeEvents());
         checks.reported(0, 10, 7);
         checks.reported(1, 10, 7);
         rows.takeBack(3);
@@ -269,7 +271,7 @@ class StateChecksTest {
     @Test
     @DisplayName("switched off, no digest is asked for and none compared")
     void switchedOff() {
-        final StateChecks checks = new StateChecks(1, new Rows(2), 0, () -> 1, rows -> false);
+        final StateChecks checks = new StateChecks(1, new Rows(2), 0, () -> 1, rows -> false, new NodeEvents());
         assertEquals(StateChecks.NEVER, checks.nextAfter(5));
         checks.agreed(1_024, 5);
         checks.reported(0, 1_024, 6);
