@@ -62,7 +62,8 @@ class MemoryQuorumTest {
                 all().forEach(server -> lab.slowDownLog(server, NEVER_MS));
                 script.run();
             } catch (AssertionError | RuntimeException broken) {
-                throw new AssertionError(group.transcript() + "\nseed " + seed + ": " + broken.getMessage(), broken);
+                throw new AssertionError(group.transcript() + "\nseed " + seed + ": " + broken.getMessage() + "\n"
+                    + group.page("seed " + seed, broken).publish(), broken);
             }
         }
     }

@@ -33,7 +33,8 @@ class PutBackTest {
             try {
                 script.run();
             } catch (AssertionError | RuntimeException broken) {
-                throw new AssertionError(group.transcript() + "\nseed " + seed + ": " + broken.getMessage(), broken);
+                throw new AssertionError(group.transcript() + "\nseed " + seed + ": " + broken.getMessage() + "\n"
+                    + group.page("seed " + seed, broken).publish(), broken);
             }
         }
     }

@@ -45,7 +45,7 @@ final class KvLabRun {
     }
 
     /**
-     * Plays it; when it breaks, tells its last events, and the command that does so again.
+     * Plays it; when it breaks, tells its last events and where its page is, and the command that does so again.
      *
      * @param profile for Maven and a space, or empty
      * @param test    that plays it
@@ -62,11 +62,12 @@ final class KvLabRun {
     /** Plays it again and tells its last events, whether it holds or not. */
     String transcript() {
         try (SimStore store = store(true)) {
+            final String title = scenario + ", seed " + seed;
             String end;
             try {
-                end = "holds: " + play(store);
+                end = "holds: " + play(store) + "\n" + store.lab().page(title).publish();
             } catch (Violation broken) {
-                end = broken.getMessage();
+                end = broken.getMessage() + "\n" + store.lab().page(title, broken).publish();
             }
             return store.lab().transcript() + "\n\n" + end;
         }

@@ -4,6 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.testkit.page.Recording;
+import io.balsa.raft.testkit.page.Recording.Note;
+
 /** Strikes the group from outside: crashes, pauses, partitions, full disks. */
 final class Nemesis<R> {
     private final SimCluster<R> cluster;
@@ -53,7 +56,7 @@ final class Nemesis<R> {
     void onCorrupt(SimNode<R> node) {
         world.schedule().after(calm ? 1 : 1 + random.nextLong(strikes.maxDownNs()), () -> {
             if (node.disk().isDamaged()) {
-                world.note(node.id(), "gets an empty disk");
+                world.mark(node.id(), Note.FAULT, "gets an empty disk");
                 empty(node);
                 node.start();
             }
@@ -126,18 +129,19 @@ final class Nemesis<R> {
     }
 
     private void pause(SimNode<R> node) {
-        world.note(node.id(), "pauses");
+        world.mark(node.id(), Note.FAULT, "pauses");
         node.process().ifPresent(process -> process.pause(1 + random.nextLong(strikes.maxPauseNs())));
     }
 
     private void partition() {
         final int sides = random.nextInt();
-        cutWhere((from, to) -> ((sides >>> from ^ sides >>> to) & 1) != 0, "partition " + Integer.toBinaryString(sides
-            & (1 << world.nodes().size()) - 1));
+        cutWhere((from, to) -> ((sides >>> from ^ sides >>> to) & 1) != 0, "partition around "
+            + world.nodes().stream().filter(node -> (sides >>> node.id() & 1) != 0).map(node -> "n" + node.id())
+                .toList());
     }
 
     private void isolate(SimNode<R> node) {
-        cutWhere((from, to) -> from == node.id() || to == node.id(), "isolated");
+        cutWhere((from, to) -> from == node.id() || to == node.id(), "n" + node.id() + " is isolated");
     }
 
     /** All it sends, all it hears, or one of these for one peer only. */
@@ -158,7 +162,7 @@ final class Nemesis<R> {
     }
 
     private void cutWhere(Wires wires, String what) {
-        world.note(0, what);
+        world.mark(Recording.NONE, Note.FAULT, what);
         world.network().heal();
         for (final SimNode<R> from : world.nodes()) {
             for (final SimNode<R> to : world.nodes()) {
@@ -174,13 +178,13 @@ final class Nemesis<R> {
     /** Heals unless another cut has replaced this one. */
     private void heal(long cut) {
         if (cut == cuts && !calm) {
-            world.note(0, "network heals");
+            world.mark(Recording.NONE, Note.ACTION, "network heals");
             world.network().heal();
         }
     }
 
     private void fillDisk(SimNode<R> node) {
-        world.note(node.id(), "disk is full");
+        world.mark(node.id(), Note.FAULT, "disk is full");
         node.disk().setFull(true);
         world.schedule().after(random.nextLong(strikes.maxPauseNs()), () -> node.disk().setFull(false));
     }

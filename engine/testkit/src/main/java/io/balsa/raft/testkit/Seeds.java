@@ -67,7 +67,7 @@ public final class Seeds {
      * Plays {@code count} seeds from {@code first} on and stops at the first that breaks.
      *
      * @param progress is told now and then how far it is, and at the end
-     * @throws Violation with the transcript of the seed that broke and how to replay it
+     * @throws Violation with the transcript of the seed that broke, its page and how to replay it
      */
     public static Totals play(Simulation<?> simulation, long first, long count, Consumer<String> progress)
         throws InterruptedException {
@@ -76,7 +76,7 @@ public final class Seeds {
 
     /**
      * Plays the seeds 1 to {@code count}, or to N with {@code -Dseeds=N}, and tells how far it is. With
-     * {@code -Dseed=N} it plays that seed alone and tells its last events.
+     * {@code -Dseed=N} it plays that seed alone, tells its last events and writes its page.
      *
      * @throws Violation as {@link #play}
      */
@@ -85,7 +85,8 @@ public final class Seeds {
         if (seed == null) {
             play(simulation, 1, Long.getLong("seeds", count), System.out::println);
         } else {
-            System.out.println(simulation.transcriptOf(seed));
+            final Replay replay = simulation.record(seed);
+            System.out.println(replay.transcript() + "\n" + replay.page().publish());
             simulation.run(seed);
         }
     }
@@ -101,11 +102,11 @@ public final class Seeds {
 
     private Void playOne(long seed) {
         try {
-            add(simulation.run(seed));
+            add(new SimCluster<>(simulation, seed, false).run());
         } catch (Throwable broken) {
-            // once more, this time with words
-            throw new Violation(simulation.transcriptOf(seed) + "\n\nseed " + seed + " broke: " + broken.getMessage()
-                + "\nreplay: " + simulation.replay().apply(seed), broken);
+            final Replay replay = simulation.record(seed);
+            throw new Violation(replay.transcript() + "\n\nseed " + seed + " broke: " + broken.getMessage()
+                + "\nreplay: " + simulation.replay().apply(seed) + "\n" + replay.publishAfterFailure(), broken);
         }
         return null;
     }

@@ -13,6 +13,7 @@ import io.balsa.raft.testkit.checks.ClientOutcomes;
 import io.balsa.raft.testkit.checks.ReadSafety;
 import io.balsa.raft.testkit.checks.StateMachineSafety;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.page.Recording.Note;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Clients on every node: they propose and read, mostly at the leader, and hold every node to what it answers. */
@@ -206,7 +207,7 @@ final class SimClients<R> {
         final void answerLater(String what, Object detail) {
             answer();
             process.onAnswered();
-            world.note(node.id(), what, detail);
+            world.note(node.id(), Note.ROUTINE, what, detail);
         }
     }
 

@@ -13,6 +13,8 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Deciders;
 import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.page.Recording;
+import io.balsa.raft.testkit.page.Recording.Note;
 
 /**
  * A group of real nodes in one thread, driven by one seed. First the world is bad and every safety property is checked
@@ -79,7 +81,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
 
     /** Faults end. A leader must be elected, commit a new command, and all must agree. */
     private long recover() {
-        world.note(0, "the world is healthy from here on");
+        world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
         clients.stop();
         operator.ifPresent(Operator::stop);
         final long start = schedule.now();

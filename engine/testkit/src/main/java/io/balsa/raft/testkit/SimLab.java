@@ -20,6 +20,8 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.page.Recording.Note;
+import io.balsa.raft.testkit.page.RunPage;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -358,7 +360,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     @Override
     public void disconnect(int server) {
         connected[server] = false;
-        world.note(server, "is disconnected");
+        world.mark(server, Note.FAULT, "is disconnected");
         for (int peer = 0; peer < size(); peer++) {
             link(server, peer, false);
         }
@@ -367,7 +369,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     @Override
     public void connect(int server) {
         connected[server] = true;
-        world.note(server, "is connected");
+        world.mark(server, Note.ACTION, "is connected");
         for (int peer = 0; peer < size(); peer++) {
             link(server, peer, connected[peer]);
         }
@@ -523,6 +525,21 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     /** The last events in words, if they were kept. */
     public String transcript() {
         return transcript.toString();
+    }
+
+    /** Returns the run so far as a page; the group must be transcribed. */
+    public RunPage page(String title) {
+        return recorder().page(title, title, Optional.empty());
+    }
+
+    /** Returns the page of a run that has ended with this failure. */
+    public RunPage page(String title, Throwable failure) {
+        return recorder().page(title, title, Optional.of(firstOf(failure)));
+    }
+
+    private WorldRecorder recorder() {
+        return world.recorder()
+            .orElseThrow(() -> new IllegalStateException("this run is not recorded: make it with transcribed = true"));
     }
 
     /** A line of the test's own in the transcript. */

@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
@@ -28,6 +29,10 @@ public final class SimNetwork {
         };
 
         default void onSend(int from, int to, DirectBuffer buffer, int offset, int length) {
+        }
+
+        /** Follows {@link #onSend}, with the same array that {@link #onDeliver} or {@link #onLost} gets later. */
+        default void onDepart(int from, int to, byte[] frame) {
         }
 
         default void onDeliver(int from, int to, byte[] frame) {
@@ -180,6 +185,19 @@ public final class SimNetwork {
         }
     }
 
+    /** Returns the sender and the receiver of each link that is cut. */
+    List<List<Integer>> cuts() {
+        final List<List<Integer>> links = new ArrayList<>();
+        for (int from = 0; from < nodes; from++) {
+            for (int to = 0; to < nodes; to++) {
+                if (cut[from][to] && from != to) {
+                    links.add(List.of(from, to));
+                }
+            }
+        }
+        return links;
+    }
+
     void setFaults(Faults.Network faults) {
         this.faults = faults;
     }
@@ -220,6 +238,7 @@ public final class SimNetwork {
         sent++;
         final byte[] frame = new byte[length];
         buffer.getBytes(offset, frame);
+        observer.onDepart(from, to, frame);
         if (random.nextDouble() < faults.loss()) {
             lose(from, to, frame);
         } else {
@@ -245,6 +264,7 @@ public final class SimNetwork {
         final long travelNs = rule.onOffer(from, to, buffer, offset, length);
         final byte[] frame = new byte[length];
         buffer.getBytes(offset, frame);
+        observer.onDepart(from, to, frame);
         if (travelNs == Rule.LOST || isLost(from, address)) {
             lose(from, to, frame);
         } else {

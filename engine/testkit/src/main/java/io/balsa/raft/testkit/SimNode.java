@@ -7,6 +7,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.StorageException;
+import io.balsa.raft.testkit.page.Recording.Note;
 
 /** One server of the group: its disk, its clock, and its present process if it runs. */
 final class SimNode<R> {
@@ -49,7 +50,7 @@ final class SimNode<R> {
 
     /** Its clock shows this much later from now on, as after a virtual machine was moved. */
     void jumpAhead(long ns) {
-        world.note(id, "its clock jumps by ns ", ns);
+        world.note(id, Note.FAULT, "its clock jumps by ns ", ns);
         aheadNs += ns;
     }
 
@@ -123,7 +124,7 @@ final class SimNode<R> {
             process.vanish();
             process = null;
             disk.crash();
-            world.note(id, how);
+            world.mark(id, Note.FAULT, how);
             world.note(id, "its disk is left with up to ", disk.image().last());
             world.story().onDown(this);
         }
@@ -132,7 +133,7 @@ final class SimNode<R> {
     /** Stops in good order. */
     void stop(String how) {
         if (process != null) {
-            world.note(id, how);
+            world.mark(id, Note.FAULT, how);
             final SimProcess<R> closing = process;
             closing.close();
             if (process == closing) {

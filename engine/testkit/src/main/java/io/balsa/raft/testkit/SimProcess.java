@@ -37,6 +37,7 @@ final class SimProcess<R> implements StateMachine<R> {
     private RaftStatus status;
     private long lastApplied;
     private long busyUntil;
+    private long pausedUntil;
     private boolean wakeScheduled;
     /** Until when the agent said it could be left alone, by the node's clock. */
     private long restsUntilNs = Long.MIN_VALUE;
@@ -94,10 +95,16 @@ final class SimProcess<R> implements StateMachine<R> {
     /** Not scheduled for a while: a collector's pause, a stopped virtual machine, SIGSTOP. */
     void pause(long ns) {
         busyUntil = Math.max(busyUntil, world.schedule().now() + ns);
+        pausedUntil = busyUntil;
     }
 
     void resume() {
         busyUntil = world.schedule().now();
+        pausedUntil = busyUntil;
+    }
+
+    boolean isPaused() {
+        return world.schedule().now() < pausedUntil;
     }
 
     private void dutyCycle() {
@@ -158,6 +165,7 @@ final class SimProcess<R> implements StateMachine<R> {
     /** Checks what a leader has committed in the cycle that ends it, by a configuration that its followers may lack. */
     private void observeLastCommit() {
         final RaftStatus last = agent.status();
+        world.recorder().ifPresent(recorder -> recorder.onLastStatus(node, last));
         if (last.role() == Role.LEADER) {
             world.onCommitted(node, last.commitIndex());
         }

@@ -25,8 +25,9 @@ import io.balsa.raft.testkit.checks.StateMachineSafety;
 import io.balsa.raft.testkit.checks.TimeSafety;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.checks.VoteSafety;
+import io.balsa.raft.testkit.page.Recording;
+import io.balsa.raft.testkit.page.Recording.Note;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Real nodes between simulated ports, all in one thread and in virtual time, and every check that looks at them
@@ -92,6 +93,8 @@ final class SimWorld<R> {
     private final Story<R> story;
     private final Schedule schedule = new Schedule();
     private final Transcript transcript;
+    /** Null unless the run is transcribed. */
+    private final WorldRecorder recorder;
     private final SimNetwork network;
     private final List<SimNode<R>> nodes = new ArrayList<>();
     private final ElectionSafety electionSafety = new ElectionSafety();
@@ -141,6 +144,7 @@ final class SimWorld<R> {
             new Deciders(IntStream.range(0, setup.founders()).boxed().collect(Collectors.toSet())));
         this.leaderCompleteness = new LeaderCompleteness(committed);
         this.offLoopJitter = random.split();
+        this.recorder = transcript.isOn() ? new WorldRecorder(nodes, network, schedule, transcript) : null;
     }
 
     /** Starts every node within this time. */
@@ -157,6 +161,9 @@ final class SimWorld<R> {
 
     /** Lets the next thing happen if it is due by then; otherwise moves time there and returns false. */
     boolean runNext(long time) {
+        if (recorder != null) {
+            recorder.sample(); // what the last action, or a script since, has changed
+        }
         final boolean ran = schedule.runNext(time);
         if (violation != null) {
             throw violation;
@@ -256,7 +263,7 @@ final class SimWorld<R> {
 
     private void onLeader(SimNode<R> node, int life, long term) {
         if (electionSafety.onLeader(node.id(), life, term)) {
-            note(node.id(), "leads term ", term);
+            note(node.id(), Note.ROUTINE, "leads term ", term);
             leaderCompleteness.onElected(node.id(), term, log(node));
             story.onElected(node);
         }
@@ -286,7 +293,7 @@ final class SimWorld<R> {
             frame.wrap(buffer, offset);
             fingerprint = Mix.in(fingerprint, schedule.now() + Mix.bytes(buffer, offset, Math.min(length, 128)));
             if (transcript.isOn()) {
-                note(from, "-> n" + to + " " + frame.describe());
+                transcript.line(schedule.now(), from, "-> n" + to + " " + frame.describe());
             }
             guarded(() -> {
                 if (frame.from() != from || frame.to() != to) {
@@ -305,19 +312,23 @@ final class SimWorld<R> {
         }
 
         @Override
+        public void onDepart(int from, int to, byte[] bytes) {
+            if (recorder != null) {
+                recorder.onDepart(from, to, bytes);
+            }
+        }
+
+        @Override
         public void onDeliver(int from, int to, byte[] bytes) {
-            transcribe(to, "<- n" + from + " ", bytes);
+            if (recorder != null) {
+                recorder.onEnd(from, to, bytes, true);
+            }
         }
 
         @Override
         public void onLost(int from, int to, byte[] bytes) {
-            transcribe(to, "lost from n" + from + " ", bytes);
-        }
-
-        private void transcribe(int node, String what, byte[] bytes) {
-            if (transcript.isOn()) {
-                frame.wrap(new UnsafeBuffer(bytes), 0);
-                note(node, what + frame.describe());
+            if (recorder != null) {
+                recorder.onEnd(from, to, bytes, false);
             }
         }
     }
@@ -447,14 +458,29 @@ final class SimWorld<R> {
         voteSafety.onNewcomer(node.id());
     }
 
+    Optional<WorldRecorder> recorder() {
+        return Optional.ofNullable(recorder);
+    }
+
+    /** Notes an event that the page marks on the lane of this node, or above all for {@code Recording.NONE}. */
+    void mark(int node, Note kind, String what) {
+        if (recorder != null) {
+            recorder.note(node, kind, what);
+        }
+    }
+
     void note(int node, String what) {
-        transcript.line(schedule.now(), node, what);
+        mark(node, Note.DETAIL, what);
     }
 
     /** As above; the words are made only when they are kept. */
     void note(int node, String what, Object of) {
+        note(node, Note.DETAIL, what, of);
+    }
+
+    void note(int node, Note kind, String what, Object of) {
         if (transcript.isOn()) {
-            note(node, what + of);
+            mark(node, kind, what + of);
         }
     }
 }

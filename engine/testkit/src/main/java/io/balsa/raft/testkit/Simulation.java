@@ -1,15 +1,18 @@
 package io.balsa.raft.testkit;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.checks.Violation;
 
 /**
  * What to simulate: your state machine under your commands. {@link #run} plays one seed and throws
- * {@link io.balsa.raft.testkit.checks.Violation} when anything was broken, with the transcript of the last events and
+ * {@link io.balsa.raft.testkit.checks.Violation} when anything was broken, with the URL of its page and
  * the command that replays it.
  *
  * <pre>{@code
@@ -73,16 +76,32 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
 
     /** Plays one seed: faults first, then a healthy world in which the group must recover. */
     public SimReport run(long seed) {
-        return new SimCluster<>(this, seed, false).run();
+        try {
+            return new SimCluster<>(this, seed, false).run();
+        } catch (Violation broken) {
+            throw new Violation(broken.getMessage() + "\n" + record(seed).publishAfterFailure(), broken);
+        }
     }
 
     /** Plays one seed again and tells its last events, whether it holds or not. */
     public String transcriptOf(long seed) {
+        return record(seed).transcript();
+    }
+
+    /** Plays one seed with recording, whether it holds or not. It is the same run as that of {@link #run}. */
+    public Replay record(long seed) {
         final SimCluster<R> cluster = new SimCluster<>(this, seed, true);
+        final WorldRecorder recorder = cluster.world().recorder().orElseThrow();
+        final String about = "replay: " + replay.apply(seed) + "\n\n" + cluster.plan();
+        final SimReport report;
         try {
-            return cluster.run() + "\n" + cluster.transcript();
+            report = cluster.run();
         } catch (AssertionError | RuntimeException broken) {
-            return cluster.transcript() + "\n" + broken;
+            final Throwable cause = cluster.world().firstOf(Objects.requireNonNullElse(broken.getCause(), broken));
+            return new Replay(Optional.empty(), cluster.transcript() + "\n" + broken,
+                recorder.page("seed " + seed, about, Optional.of(cause)));
         }
+        return new Replay(Optional.of(report), report + "\n" + cluster.transcript(),
+            recorder.page("seed " + seed, about, Optional.empty()));
     }
 }

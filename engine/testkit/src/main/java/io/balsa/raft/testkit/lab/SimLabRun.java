@@ -24,15 +24,16 @@ public final class SimLabRun {
         }
     }
 
-    /** Plays it again and tells its last events, whether it holds or not. */
+    /** Plays it again and tells its last events and where its page is, whether it holds or not. */
     public String transcript() {
         final AppliedLog applied = new AppliedLog();
         try (SimLab<Long> lab = group(applied, true)) {
+            final String title = scenario + ", seed " + seed;
             String end;
             try {
-                end = "holds: " + play(lab, applied);
+                end = "holds: " + play(lab, applied) + "\n" + lab.page(title).publish();
             } catch (Violation broken) {
-                end = broken.getMessage();
+                end = broken.getMessage() + "\n" + lab.page(title, broken).publish();
             }
             return lab.transcript() + "\n\n" + end;
         }
