@@ -1,6 +1,10 @@
 package io.balsa.benchmarks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -19,6 +23,8 @@ import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.results.format.ResultFormatType;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.format.OutputFormat;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
@@ -70,7 +76,19 @@ public final class Main {
             options.resultFormat(ResultFormatType.JSON).result(json);
         }
         describeMachine();
-        print(new Runner(options.build()).run());
+        print(new Runner(options.build(), progressOnly()).run());
+    }
+
+    /** Of all that JMH says, passes on to stderr what runs now and how long the rest will take. */
+    private static OutputFormat progressOnly() {
+        return OutputFormatFactory.createFormatInstance(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8) {
+            @Override
+            public void println(String line) {
+                if (line.matches("# (Benchmark|Parameters|Run progress): .*")) {
+                    System.err.println(line);
+                }
+            }
+        }, VerboseMode.NORMAL);
     }
 
     private static String[] withScratchBase() {

@@ -78,8 +78,10 @@ final class ReadPlaces {
             for (final Place place : Place.values()) {
                 load(group, place, CALLERS[1], WARM_NS);
             }
-            for (int repeat = Integer.parseInt(args[0]); repeat > 0; repeat--) {
+            final int repeats = Integer.parseInt(args[0]);
+            for (int repeat = 1; repeat <= repeats; repeat++) {
                 for (final int callers : CALLERS) {
+                    System.err.println("repeat " + repeat + " of " + repeats + ": " + callers + " callers");
                     for (final Place place : Place.values()) {
                         found.computeIfAbsent(callers, any -> new EnumMap<>(Place.class))
                             .computeIfAbsent(place, any -> new ArrayList<>())
