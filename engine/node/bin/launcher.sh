@@ -1,8 +1,8 @@
 # shellcheck shell=sh disable=SC2154
-# Finds a JDK for the launchers kv/bin/balsa, mapreduce/bin/mr and benchmarks/bin/rig, and builds what they run when it
-# is missing. They source this file after setting
+# Finds Java for the launchers balsa, mr, rig and see-raft, and in a checkout builds what they run when it is
+# missing. They source this file after setting
 #
-#   root      the folder of the checkout
+#   root      the folder of the checkout or of the distribution
 #   program   their name, with which messages begin
 #   product   what they run, as a pattern of a path below root
 #
@@ -92,7 +92,7 @@ find_java() {
     consider "$2"
     [ -z "$java" ] || return 0
     seen=${seen%;}
-    complain "$1=$2 is no JDK $NEEDED or newer:${seen:- no such executable}"
+    complain "$1=$2 is no $kit $NEEDED or newer:${seen:- no such executable}"
     return 1
   fi
   [ -z "${JAVA_HOME:-}" ] || consider "$JAVA_HOME/bin/java"
@@ -109,7 +109,7 @@ find_java() {
       consider "$home/bin/java"
     done
   fi
-  [ -n "$java" ] || fail "needs a JDK $NEEDED or newer; found:${seen:- none;} install one, for example from" \
+  [ -n "$java" ] || fail "needs a $kit $NEEDED or newer; found:${seen:- none;} install one, for example from" \
     "https://adoptium.net, or name its java executable in $1"
 }
 
@@ -201,3 +201,10 @@ case $root in
   *:*) fail "Java takes the colon in $root for the end of a path: move that folder to a path without one" ;;
 esac
 find_built
+kit=JDK
+case $product in
+  lib/*)
+    kit=JRE
+    [ -n "$built" ] || fail "$root/$product is missing or incomplete: unpack the distribution again"
+    ;;
+esac
