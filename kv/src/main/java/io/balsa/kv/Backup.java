@@ -86,6 +86,12 @@ public final class Backup {
     /** As {@link #save(Path, List, String, Duration)}, with TLS or authentication. */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
                                 Credentials credentials) {
+        return save(file, cluster, node, timeout, credentials, Progress.NONE);
+    }
+
+    /** As {@link #save(Path, List, String, Duration, Credentials)}, and reports how far it is. */
+    public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
+                                Credentials credentials, Progress progress) {
         requireAbsent(file);
         final List<HostPort> nodes = cluster.stream().map(HostPort::parse).toList();
         final Connector connector = credentials.connector();
@@ -94,9 +100,12 @@ public final class Backup {
              SnapshotFetch fetch = SnapshotFetch.open(HostPort.parse(node), timeout, connector)) {
             final OptionalLong asked = clusterId(nodes, shorter(LOOK, timeout), connector);
             requireSame(asked, node, clusterId(HostPort.parse(node), shorter(LOOK, timeout), connector));
-            final SnapshotReply announced = fetch.take(readIndex(calls));
+            final long readIndex = readIndex(calls);
+            progress.report(node + " writes a snapshot", 0, 0);
+            final SnapshotReply announced = fetch.take(readIndex);
             requireSame(asked, node, OptionalLong.of(announced.clusterId()));
-            final StateMachine.View state = out -> fetch.writeTo(out, announced.snapshot().index());
+            final ByteMeter meter = new ByteMeter(progress, "fetching the snapshot", announced.snapshot().length());
+            final StateMachine.View state = out -> fetch.writeTo(meter.writing(out), announced.snapshot().index());
             final SnapshotCopy copy = announced.configuration().isPresent()
                 ? SnapshotCopy.write(unfinished, announced.clusterId(), announced.configuration().get(),
                     announced.snapshot(), state)
@@ -107,7 +116,7 @@ public final class Backup {
                     + Long.toHexString(copy.snapshot().contentHash()) + ", expected "
                     + Long.toHexString(announced.snapshot().contentHash()) + "; run it again");
             }
-            final Contents contents = contents(copy).in(file);
+            final Contents contents = contents(copy, progress).in(file);
             copy.publish(file);
             return contents;
         } catch (CallException e) {
@@ -121,7 +130,7 @@ public final class Backup {
         }
     }
 
-    /** Makes the file that is written to: nobody else's, and before a node writes its state down for nothing. */
+    /** Makes the file that is written to: this call's own, and before a node writes its state down for nothing. */
     private static Path begin(Path file) {
         final Path unfinished = file.resolveSibling(file.getFileName() + "."
             + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + UNFINISHED);
@@ -196,16 +205,22 @@ public final class Backup {
      * @throws RaftException       when it cannot be read
      */
     public static Contents verify(Path file) {
+        return verify(file, Progress.NONE);
+    }
+
+    /** As {@link #verify(Path)}, and reports how far it is. */
+    public static Contents verify(Path file, Progress progress) {
         try {
-            return contents(SnapshotCopy.of(file));
+            return contents(SnapshotCopy.of(file), progress);
         } catch (IOException e) {
             throw new RaftException(file + " cannot be read: " + e + "; check its path and rights", e);
         }
     }
 
-    private static Contents contents(SnapshotCopy copy) throws IOException {
+    private static Contents contents(SnapshotCopy copy, Progress progress) throws IOException {
         final KvSnapshot.Counts counts;
-        try (InputStream state = copy.open()) {
+        final ByteMeter meter = new ByteMeter(progress, "verifying the backup", copy.snapshot().length());
+        try (InputStream state = meter.reading(copy.open())) {
             counts = KvSnapshot.count(state, Sessions.Bounds.DEFAULT);
         } catch (MalformedStateException e) {
             throw new LogCorruptException(copy.file() + ": " + e.getMessage());
@@ -237,7 +252,7 @@ public final class Backup {
      */
     public static RestoredCluster restore(Path file, Map<Integer, Path> directories, SortedMap<Integer, String> members,
                                           String clusterName) {
-        return restoreMore(file, directories, members, clusterName, new SecureRandom().nextLong());
+        return restore(file, directories, members, clusterName, OptionalLong.empty(), Progress.NONE);
     }
 
     /**
@@ -251,9 +266,16 @@ public final class Backup {
      */
     public static RestoredCluster restoreMore(Path file, Map<Integer, Path> directories,
                                               SortedMap<Integer, String> members, String clusterName, long founding) {
-        verify(file);
+        return restore(file, directories, members, clusterName, OptionalLong.of(founding), Progress.NONE);
+    }
+
+    /** Restores the first members, or with a {@code founding} as {@link #restoreMore}, and reports how far it is. */
+    public static RestoredCluster restore(Path file, Map<Integer, Path> directories, SortedMap<Integer, String> members,
+                                          String clusterName, OptionalLong founding, Progress progress) {
+        verify(file, progress);
         try {
-            return RestoredCluster.from(SnapshotCopy.of(file), directories, members, clusterName, founding);
+            return RestoredCluster.from(SnapshotCopy.of(file), directories, members, clusterName,
+                founding.orElseGet(() -> new SecureRandom().nextLong()), progress);
         } catch (IOException e) {
             throw new RaftException("the backup cannot be restored: " + e + "; check the disk's space and rights", e);
         }

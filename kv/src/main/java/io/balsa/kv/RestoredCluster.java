@@ -29,14 +29,14 @@ public record RestoredCluster(long clusterId, long index, long term, long foundi
     /**
      * A session's id is the index of the entry that opened it. The cluster that was backed up may have gone on and
      * opened sessions since, and so may others restored from the same file: their clients must not meet a session of
-     * somebody else under their own number here. So each restored cluster counts on from a number of its own, far above
+     * other clients under their own number here. So each restored cluster counts on from a number of its own, far above
      * what the others will come to.
      */
     private static final long INDEXES_APART = 1_000_000_000_000L;
     private static final int PLACES = 1_000;
 
     static RestoredCluster from(SnapshotCopy backup, Map<Integer, Path> directories, SortedMap<Integer, String> members,
-                                String clusterName, long founding)
+                                String clusterName, long founding, Progress progress)
         throws IOException {
         if (!members.keySet().containsAll(directories.keySet())) {
             throw new IllegalArgumentException("member " + directories.keySet() + " is not among " + members.keySet());
@@ -53,19 +53,21 @@ public record RestoredCluster(long clusterId, long index, long term, long foundi
         final RestoredCluster cluster = new RestoredCluster(clusterId, index, backup.snapshot().term(), founding);
         try (NewDirectories made = NewDirectories.begin(directories.values())) {
             for (final Map.Entry<Integer, Path> member : directories.entrySet()) {
-                cluster.fill(made.unfinished(member.getValue()), member.getKey(), members, backup);
+                cluster.fill(made.unfinished(member.getValue()), member.getKey(), members, backup, progress);
             }
             made.publish();
         }
         return cluster;
     }
 
-    private void fill(Path dir, int id, SortedMap<Integer, String> members, SnapshotCopy backup) throws IOException {
+    private void fill(Path dir, int id, SortedMap<Integer, String> members, SnapshotCopy backup, Progress progress)
+        throws IOException {
+        final ByteMeter meter = new ByteMeter(progress, "restoring node " + id, backup.snapshot().length());
         MmapStorage.format(dir, new Storage.Identity(clusterId, id, new SecureRandom().nextLong(), true));
         final MmapConfig sizes = MmapConfig.defaults();
         try (MmapStorage storage = MmapStorage.open(dir,
             new MmapConfig(sizes.segmentBytes(), sizes.tailBytes(), SnapshotPace.unpaced()));
-             InputStream state = backup.open()) {
+             InputStream state = meter.reading(backup.open())) {
             storage.snapshots().save(index, term, backup.snapshot().stateHash(), configuration(members),
                 state::transferTo);
             storage.votes().persist(term, VoteStore.NOBODY);

@@ -15,8 +15,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,6 +59,20 @@ class BackupTest {
     void choosePlaces() throws IOException {
         file = dir.resolve("backup");
         old = options(dir.resolve("old")).withBootstrap(true);
+    }
+
+    @Test
+    void savingAndRestoringReportEachPhaseToItsEnd() throws IOException {
+        final Map<String, Long> percent = new LinkedHashMap<>();
+        final Progress progress = (phase, done, total) -> percent.put(phase.replaceFirst("\\S+:\\d+", "NODE"),
+            total == 0 ? 0 : Math.round(100.0 * done / total));
+        try (KvNode node = KvNode.start(old); RespSocket client = socket(node)) {
+            client.ask("SET", "k", "v".repeat(300_000));
+            Backup.save(file, List.of(node.respAddress()), node.respAddress(), TIMEOUT, Credentials.NONE, progress);
+        }
+        Backup.restore(file, Map.of(0, dir.resolve("new")), old.members(), "new", OptionalLong.empty(), progress);
+        assertEquals("{NODE writes a snapshot=0, fetching the snapshot=100, verifying the backup=100, "
+            + "restoring node 0=100}", percent.toString());
     }
 
     @Test

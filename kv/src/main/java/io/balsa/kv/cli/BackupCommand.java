@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -55,8 +56,8 @@ final class BackupCommand implements Runnable {
         public Integer call() throws InterruptedException {
             final List<String> cluster = options.cluster();
             final String node = at == null ? sparing(cluster) : options.checked("--at", List.of(at)).getFirst();
-            Results.line("saved "
-                + Backup.save(file.toAbsolutePath(), cluster, node, options.timeout(), options.credentials()));
+            Results.line("saved " + ProgressLines.during(progress -> Backup.save(file.toAbsolutePath(), cluster, node,
+                options.timeout(), options.credentials(), progress)));
             return ExitStatus.OK;
         }
 
@@ -88,7 +89,7 @@ final class BackupCommand implements Runnable {
         @Override
         public Integer call() {
             try {
-                Results.line("ok " + Backup.verify(file));
+                Results.line("ok " + ProgressLines.during(progress -> Backup.verify(file, progress)));
                 return ExitStatus.OK;
             } catch (LogCorruptException damage) {
                 Results.line(damage.getMessage());
@@ -165,8 +166,8 @@ final class BackupCommand implements Runnable {
         private void restore(SortedMap<Integer, Path> directories, SortedMap<Integer, String> addresses) {
             final RestoredCluster cluster;
             try {
-                cluster = founding == null ? Backup.restore(file, directories, addresses, clusterName)
-                    : Backup.restoreMore(file, directories, addresses, clusterName, founding);
+                cluster = ProgressLines.during(progress -> Backup.restore(file, directories, addresses, clusterName,
+                    founding == null ? OptionalLong.empty() : OptionalLong.of(founding), progress));
             } catch (final IllegalArgumentException e) {
                 throw new UsageException(e.getMessage());
             }
