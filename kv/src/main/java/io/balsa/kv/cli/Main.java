@@ -42,6 +42,7 @@ public final class Main implements Runnable {
     static {
         COMMANDS.put("cluster", ClusterCommand.class);
         COMMANDS.put("node", NodeCommand.class);
+        COMMANDS.put("init", InitCommand.class);
         for (final String command : List.of("put", "get", "mget", "append", "delete", "cas", "incr", "scan")) {
             COMMANDS.put(command, ClientCommands.class);
         }
@@ -53,6 +54,7 @@ public final class Main implements Runnable {
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("log", LogCommand.class);
         COMMANDS.put("keygen", KeygenCommand.class);
+        COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("help", HelpCommand.class);
         COMMANDS.put("rehearse", RehearseCommand.class);
     }
@@ -124,7 +126,8 @@ public final class Main implements Runnable {
     }
 
     private static int reportUsage(ParameterException mistake, String[] args) {
-        Messages.error(explained(mistake)
+        Messages.error(NodeSettings.originOf(mistake.getCommandLine().getCommandSpec(), mistake.getArgSpec())
+            .map(origin -> origin + ": ").orElse("") + explained(mistake)
             + "; see '" + mistake.getCommandLine().getCommandSpec().qualifiedName() + " --help'");
         return ExitStatus.USAGE;
     }

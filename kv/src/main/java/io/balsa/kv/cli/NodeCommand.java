@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.kv.Credentials;
+import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 import io.balsa.kv.KvGroup;
 import io.balsa.kv.KvNode;
@@ -25,14 +27,30 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** One node of a cluster, until SIGTERM. */
-@Command(name = "node", description = "Runs one node of a cluster, until SIGTERM or Ctrl-C.")
+@Command(name = "node", preprocessor = NodeSettings.class,
+    description = {"Runs one node of a cluster, until SIGTERM or Ctrl-C.",
+        "An option such as --resp-port that is left out is taken from the variable BALSA_NODE_RESP_PORT, or else from "
+            + "the line 'resp-port = 7400' of --config."})
 final class NodeCommand implements Callable<Integer> {
-    /** Ends with whoever holds the other end of standard input, see {@link NodeProcess}. */
+    /** Ends with the process that holds the other end of standard input, see {@link NodeProcess}. */
     static final String STOP_WITH_PARENT = "--stop-with-parent";
     private static final Duration ADMISSION_TIMEOUT = Duration.ofMinutes(10);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = NodeSettings.CONFIG, paramLabel = "FILE", description = "settings, as lines of 'name = value'")
+    @SuppressWarnings("UnusedVariable") // NodeSettings reads the file before the options are parsed
+    private Path config;
+
+    @Option(names = NodeSettings.PRINT,
+        description = "print the effective settings and their origins, without secrets, and start nothing")
+    private boolean printsConfig;
 
     @Option(names = "--id", required = true, paramLabel = "N", description = "this node")
     private int id;
@@ -69,6 +87,11 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--bootstrap",
         description = "make an empty directory a voter of a new cluster; for the first start of all nodes only")
     private boolean bootstrap;
+
+    @Option(names = "--discover", paramLabel = "HOST:PORT", split = ",",
+        description = "where clients reach the members. On an empty directory the node waits until one of them shows "
+            + "a log, and is then rebuilt, or until 'balsa init' makes it a founder. Safe at every start")
+    private List<String> discover = List.of();
 
     @Option(names = "--bind", paramLabel = "HOST[:PORT]",
         description = "where to receive from peers (default: where they send to)")
@@ -126,6 +149,9 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (printsConfig) {
+            return printConfig();
+        }
         final KvNode node = start();
         // Also runs on SIGTERM and Ctrl-C: the log gets its mark of a clean stop.
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-node"));
@@ -145,8 +171,14 @@ final class NodeCommand implements Callable<Integer> {
 
     private KvNode start() {
         try {
-            final Options options = joined(options());
-            final KvNode node = KvNode.start(options);
+            final Options given = options();
+            new EffectiveSettings(spec, given).beyondCommandLine()
+                .ifPresent(line -> Messages.info("settings from file and environment: " + line));
+            final Credentials credentials = tls.credentials(given.clusterKey());
+            final Options options = new Discovery(discover,
+                peer -> KvClient.status(peer, Discovery.TIMEOUT, credentials), Messages::info).await(joined(given));
+            final KvNode node = open(options);
+            CatchUpReport.follow(node, credentials);
             Messages.info("node " + id + " serves clients at " + node.respAddress() + ", peers at "
                 + options.raftBind().orElse(node.raftAddress()) + ", data in " + options.dir() + ", election timeout "
                 + options.electionTimeout().toMillis() + " ms, heartbeat " + options.heartbeatInterval().toMillis()
@@ -156,6 +188,26 @@ final class NodeCommand implements Callable<Integer> {
             throw new UsageException(e.getMessage());
         } catch (final LogCorruptException e) {
             throw new RaftException(e.getMessage(), e); // it was to run, not to find damage
+        }
+    }
+
+    private KvNode open(Options options) {
+        try {
+            return ProgressLines.during(progress -> {
+                progress.report("node " + id + " checks and opens " + options.dir(), 0, 0);
+                return KvNode.start(options);
+            });
+        } finally {
+            new FoundingMark(options.dir()).clearIfUsed();
+        }
+    }
+
+    private int printConfig() {
+        try {
+            new EffectiveSettings(spec, options()).asFile().forEach(Results::line);
+            return ExitStatus.OK;
+        } catch (final IllegalArgumentException e) {
+            throw new UsageException(e.getMessage());
         }
     }
 

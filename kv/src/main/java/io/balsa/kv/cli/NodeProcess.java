@@ -39,7 +39,10 @@ final class NodeProcess {
         allArguments.addAll(extraArguments);
         final Process process;
         try {
-            process = new ProcessBuilder(program.words(allArguments)).redirectErrorStream(true).start();
+            final ProcessBuilder child = new ProcessBuilder(program.words(allArguments)).redirectErrorStream(true);
+            // They describe one node, which may be a service of this host.
+            child.environment().keySet().removeIf(variable -> variable.startsWith(NodeSettings.PREFIX));
+            process = child.start();
         } catch (final IOException e) {
             throw new RaftException("node " + id + " cannot be started: " + e.getMessage(), e);
         }

@@ -10,14 +10,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
-/** Reads certificates, keys and passwords. Every failure is an {@link IllegalArgumentException} of one line. */
+/** Reads certificates, secrets and settings. Every failure is an {@link IllegalArgumentException} of one line. */
 public final class SmallFiles {
     private static final int MOST_BYTES = 4 << 20;
 
     private SmallFiles() {
     }
 
-    static String read(Path file) {
+    /** Reads a file of UTF-8 text. */
+    public static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             final byte[] bytes = in.readNBytes(MOST_BYTES);
             if (in.read() >= 0) {

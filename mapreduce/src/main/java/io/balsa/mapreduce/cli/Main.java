@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "mr", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, version = "mr 0.1.0-SNAPSHOT",
     description = "MapReduce, on this machine alone or on a service that survives its coordinator.",
     subcommands = {RunCommand.class, CoordinatorCommand.class, WorkerCommand.class, SubmitCommand.class,
-        StatusCommand.class, CancelCommand.class, KeygenCommand.class},
+        StatusCommand.class, CancelCommand.class, KeygenCommand.class, CompletionCommand.class},
     exitCodeListHeading = "Exit status:%n",
     exitCodeList = {"0:done", "1:the job has failed or was cancelled", "2:wrong command line or job",
         "3:no coordinator answered in time", "4:this machine cannot do it"})

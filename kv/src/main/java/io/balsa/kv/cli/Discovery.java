@@ -1,0 +1,106 @@
+package io.balsa.kv.cli;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.balsa.kv.KvException;
+import io.balsa.kv.KvNode.Options;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.spi.Durability;
+
+/**
+ * Decides what an empty directory is: that of a member whose disk was lost, or that of a founder. Silent peers prove
+ * neither, so the node waits until a peer shows a log or the operator sets the {@link FoundingMark}.
+ */
+final class Discovery {
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final List<String> peers;
+    private final UnaryOperator<String> statusAt;
+    private final Consumer<String> out;
+    private final Set<String> said = new HashSet<>();
+
+    /** Takes the client addresses of the members, and a function that asks one for its status as JSON. */
+    Discovery(List<String> peers, UnaryOperator<String> statusAt, Consumer<String> out) {
+        peers.forEach(HostPort::parse);
+        this.peers = peers;
+        this.statusAt = statusAt;
+        this.out = out;
+    }
+
+    /** Returns the options to start with, once they are known. */
+    Options await(Options options) {
+        Optional<Options> decided = decide(options);
+        while (decided.isEmpty()) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+            decided = decide(options);
+        }
+        return decided.get();
+    }
+
+    Optional<Options> decide(Options options) {
+        if (!MmapStorage.isEmpty(options.dir()) || options.joining() || !options.members().containsKey(options.id())) {
+            return Optional.of(options); // the start refuses a node that is no member
+        }
+        boolean hasHistory = options.rebuild();
+        for (final String peer : peers) {
+            final Optional<JsonObject> status = ask(peer).filter(its -> its.get("lastIndex").getAsLong() > 0);
+            final Optional<Options> rebuilt = status.flatMap(its -> rebuilt(options, peer, its));
+            if (rebuilt.isPresent()) {
+                return rebuilt;
+            }
+            hasHistory |= status.isPresent();
+        }
+        if (!hasHistory && (options.bootstrap() || new FoundingMark(options.dir()).isSet())) {
+            return Optional.of(options.withBootstrap(true));
+        }
+        if (peers.isEmpty()) {
+            return Optional.of(options);
+        }
+        sayOnce("directory " + options.dir() + " is empty: node " + options.id() + " waits for a member with its log"
+            + (hasHistory ? "" : ". If the whole cluster is new, run 'balsa init " + options.dir() + "' at each node"));
+        return Optional.empty();
+    }
+
+    private Optional<JsonObject> ask(String peer) {
+        try {
+            return Optional.of(JsonParser.parseString(statusAt.apply(peer)).getAsJsonObject());
+        } catch (final KvException e) {
+            sayOnce("looking for the cluster: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Options> rebuilt(Options options, String peer, JsonObject status) {
+        final String cluster = status.get("clusterId").getAsString();
+        final long clusterId = Long.parseUnsignedLong(cluster, 16);
+        if (options.clusterId().orElse(clusterId) != clusterId || status.getAsJsonArray("peers").asList().stream()
+            .map(JsonElement::getAsJsonObject).noneMatch(member -> member.get("id").getAsInt() == options.id())) {
+            sayOnce("cluster " + cluster + " at " + peer + " has no place for node " + options.id()
+                + ": check --discover, --id and --cluster-id, or add the node with --join");
+            return Optional.empty();
+        }
+        out.accept("directory " + options.dir() + " is empty and " + peer + " holds the log of cluster " + cluster
+            + ": node " + options.id() + " is rebuilt from the others");
+        return Optional.of(options.withBootstrap(false).withRebuild(true).withClusterId(clusterId)
+            .withDurability(Durability.valueOf(status.get("durability").getAsString().toUpperCase(Locale.ROOT))));
+    }
+
+    private void sayOnce(String line) {
+        if (said.add(line)) {
+            out.accept(line);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.balsa.kv.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Permits one empty directory to found a cluster. The mark is a file in that directory, so it is lost with the disk,
+ * while a {@code --bootstrap} in a service's options would outlive the votes that the disk held.
+ */
+record FoundingMark(Path dir) {
+    /** Hidden, so that the directory still counts as empty. */
+    private Path file() {
+        return dir.resolve(".bootstrap");
+    }
+
+    /** Sets the mark, and returns false where the directory holds data. */
+    boolean set() {
+        if (!MmapStorage.isEmpty(dir)) {
+            return false;
+        }
+        try {
+            OwnerOnly.createDirectories(dir);
+            Files.write(file(), new byte[0]);
+        } catch (final IOException e) {
+            throw unwritable(e);
+        }
+        clearIfUsed(); // a waiting node may have started meanwhile
+        return true;
+    }
+
+    boolean isSet() {
+        return Files.exists(file());
+    }
+
+    /** Removes the mark once the directory holds data: {@code rm DIR/*} would leave it behind. */
+    void clearIfUsed() {
+        try {
+            if (isSet() && !MmapStorage.isEmpty(dir)) {
+                Files.deleteIfExists(file());
+            }
+        } catch (final IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private RaftException unwritable(IOException e) {
+        return new RaftException("directory " + dir + " cannot be written: " + e + "; check its path and rights", e);
+    }
+}

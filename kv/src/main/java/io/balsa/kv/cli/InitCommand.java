@@ -1,0 +1,22 @@
+package io.balsa.kv.cli;
+
+import java.nio.file.Path;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Sets the {@link FoundingMark}. */
+@Command(name = "init",
+    description = "Marks an empty directory as that of a founder of a new cluster: its node starts once as with "
+        + "--bootstrap. For services, whose options stay the same. Run it as the node's user, and never for a node "
+        + "that has lost its data.")
+final class InitCommand implements Runnable {
+    @Parameters(paramLabel = "DIR")
+    private Path dir;
+
+    @Override
+    public void run() {
+        Results.line(dir + (new FoundingMark(dir).set() ? " is marked: its node founds a new cluster"
+            : " holds data already, and is left as it is"));
+    }
+}

@@ -1,0 +1,116 @@
+package io.balsa.kv.cli;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Stack;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.balsa.aeron.ClusterKey;
+import io.balsa.kv.cli.SettingsFile.Setting;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Completes the command line of a node from the environment, and then from a file. Each option is a setting. */
+final class NodeSettings implements IParameterPreprocessor {
+    static final String PREFIX = "BALSA_NODE_";
+    static final String CONFIG = "--config";
+    static final String PRINT = "--print-config";
+    /** Settings last, and these lose data when they are still in force at a later start. */
+    static final Set<String> FOR_ONE_START = Set.of("bootstrap", "unsafe-recover");
+    private static final String CONFIG_VARIABLE = PREFIX + "CONFIG";
+
+    private final Map<String, String> environment;
+    private final Map<String, Setting> added = new TreeMap<>();
+
+    NodeSettings() {
+        this(System.getenv());
+    }
+
+    NodeSettings(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
+    /** Returns the options of a command that are settings, by their names without dashes. */
+    static Map<String, OptionSpec> of(CommandSpec command) {
+        final Map<String, OptionSpec> options = new TreeMap<>();
+        command.options().stream()
+            .filter(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp()
+                && !Set.of(CONFIG, PRINT).contains(option.longestName()))
+            .forEach(option -> options.put(option.longestName().substring(2), option));
+        return options;
+    }
+
+    /** Returns the variable or the line that an option's value came from, unless it came from the command line. */
+    static Optional<String> originOf(CommandSpec command, ArgSpec argument) {
+        return command.preprocessor() instanceof NodeSettings settings && argument instanceof OptionSpec option
+            ? Optional.ofNullable(settings.added.get(option.longestName().substring(2))).map(Setting::origin)
+            : Optional.empty();
+    }
+
+    @Override
+    public boolean preprocess(Stack<String> args, CommandSpec command, ArgSpec unused, Map<String, Object> info) {
+        final List<String> words = List.copyOf(args.reversed());
+        if (words.contains("--help") || words.contains("-h")) {
+            return false;
+        }
+        try {
+            collect(words, of(command).keySet());
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), e.getMessage(), e);
+        }
+        added.forEach((name, setting) -> args.push("--" + name + "=" + setting.value()));
+        return false;
+    }
+
+    private void collect(List<String> words, Set<String> names) {
+        valueIn(words, CONFIG).or(() -> Optional.ofNullable(environment.get(CONFIG_VARIABLE)))
+            .filter(file -> !file.isEmpty()).ifPresent(file -> added.putAll(SettingsFile.read(Path.of(file), names)));
+        if (environment.containsKey(ClusterKey.VARIABLE) || environment.containsKey(ClusterKey.FILE_VARIABLE)) {
+            added.remove("cluster-key-file"); // these variables override the file as all others do
+        }
+        added.putAll(fromEnvironment(names));
+        added.keySet().removeIf(name -> valueIn(words, "--" + name).isPresent());
+        added.forEach((name, setting) -> {
+            if (FOR_ONE_START.contains(name) && !setting.value().equals("false")) {
+                throw new IllegalArgumentException(setting.origin() + ": '" + name + "' is for one start and can lose "
+                    + "data at a later one; give --" + name + " on the command line"
+                    + (name.equals("bootstrap") ? ", or run 'balsa init DIR'" : ""));
+            }
+        });
+    }
+
+    private Map<String, Setting> fromEnvironment(Set<String> names) {
+        final Map<String, String> nameOf = names.stream()
+            .collect(Collectors.toMap(name -> name.toUpperCase(Locale.ROOT).replace('-', '_'), name -> name));
+        final Map<String, Setting> settings = new HashMap<>();
+        environment.forEach((variable, value) -> {
+            if (variable.startsWith(PREFIX) && !value.isEmpty() && !variable.equals(CONFIG_VARIABLE)) {
+                final String suffix = variable.substring(PREFIX.length());
+                if (nameOf.containsKey(suffix)) {
+                    settings.put(nameOf.get(suffix), new Setting(value, variable));
+                } else { // only a warning: Kubernetes sets such variables for a service named balsa-node
+                    Messages.info(variable + " is no setting and is ignored" + NearestName.of(suffix, nameOf.keySet())
+                        .map(near -> "; did you mean " + PREFIX + near + "?").orElse(""));
+                }
+            }
+        });
+        return settings;
+    }
+
+    /** Returns what follows an option that is among the words. The parser never takes an option for a value. */
+    private static Optional<String> valueIn(List<String> words, String option) {
+        final int position = words.indexOf(option);
+        return position >= 0 ? Optional.of(position + 1 < words.size() ? words.get(position + 1) : "")
+            : words.stream().filter(word -> word.startsWith(option + "=")).findFirst()
+                .map(word -> word.substring(option.length() + 1));
+    }
+}

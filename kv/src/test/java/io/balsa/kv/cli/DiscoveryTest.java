@@ -1,0 +1,72 @@
+package io.balsa.kv.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import com.google.gson.Gson;
+import io.balsa.kv.KvNode.Options;
+import io.balsa.raft.spi.Durability;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An empty directory votes from its start only where the operator says that the cluster is new. */
+final class DiscoveryTest {
+    @TempDir
+    private Path dir;
+    private final List<String> said = new ArrayList<>();
+
+    @Test
+    void withoutALogAnywhereTheNodeWaitsForTheMark() {
+        final Discovery discovery = besidePeer(0, 1);
+        assertEquals(Optional.empty(), discovery.decide(options()));
+        assertEquals(Optional.empty(), discovery.decide(options()));
+        assertEquals(1, said.size(), said::toString);
+        assertTrue(new FoundingMark(dir).set());
+        assertTrue(discovery.await(options()).bootstrap());
+        assertEquals(Optional.empty(), discovery.decide(options().withRebuild(true)));
+    }
+
+    @Test
+    void aPeerWithALogOverridesTheMarkAndTheOption() {
+        new FoundingMark(dir).set();
+        assertEquals(options().withRebuild(true).withClusterId(-2).withDurability(Durability.MEMORY_QUORUM),
+            besidePeer(9, 1).await(options().withBootstrap(true)));
+    }
+
+    @Test
+    void aClusterThatLacksTheNodeIsNeitherEnteredNorFoundedAgain() {
+        new FoundingMark(dir).set();
+        assertEquals(Optional.empty(), besidePeer(9, 2).decide(options()));
+        assertEquals(Optional.empty(), besidePeer(9, 1).decide(options().withClusterId(5)));
+        assertTrue(said.getFirst().contains("--join"), said::toString);
+    }
+
+    @Test
+    void aDirectoryWithDataStartsAsItIsAndKeepsNoMark() throws IOException {
+        final FoundingMark mark = new FoundingMark(dir);
+        mark.set();
+        Files.writeString(dir.resolve("vote"), "data");
+        assertEquals(options(), besidePeer(9, 1).await(options()));
+        mark.clearIfUsed();
+        assertFalse(mark.set());
+        assertFalse(mark.isSet());
+    }
+
+    private Options options() {
+        return Options.of(1, Map.of(0, "127.0.0.1:9000", 1, "127.0.0.1:9010"), 0, dir);
+    }
+
+    private Discovery besidePeer(long lastIndex, int itsPeer) {
+        return new Discovery(List.of("peer:1"), peer -> new Gson().toJson(Map.of("lastIndex", lastIndex, "clusterId",
+            "fffffffffffffffe", "durability", "memory_quorum", "peers", List.of(Map.of("id", itsPeer)))), said::add);
+    }
+}

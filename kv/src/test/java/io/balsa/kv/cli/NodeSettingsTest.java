@@ -1,0 +1,102 @@
+package io.balsa.kv.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Takes settings from a file, the environment and options. */
+@ResourceLock(Resources.SYSTEM_OUT)
+@ResourceLock(Resources.SYSTEM_ERR)
+final class NodeSettingsTest {
+    private static final String REQUIRED = "id = 1\nresp-port = 7001\ndir = \"/data #1\" # quoted\n";
+
+    @TempDir
+    private Path dir;
+    private final Map<String, String> environment = new HashMap<>();
+
+    @Test
+    void anOptionOverridesAVariableAndThatOverridesTheFile() throws IOException {
+        environment.putAll(Map.of("BALSA_NODE_ID", "2", "BALSA_NODE_RESP_PORT", "7002", "BALSA_NODE_REBUILD", "false"));
+        final List<String> lines = print(0, REQUIRED + "members = 1=a:1,2=b:1\r\nrebuild = true", "--id", "3",
+            "--members=3=c:1").lines().map(line -> line.replaceAll(" +", " ")).toList();
+        assertTrue(lines.containsAll(List.of("id = 3 # option", "members = 3=c:1 # option",
+            "resp-port = 7002 # BALSA_NODE_RESP_PORT", "rebuild = false # BALSA_NODE_REBUILD",
+            "dir = \"/data #1\" # " + file() + ":3", "keep-log = 64MiB # default")), lines::toString);
+    }
+
+    @Test
+    void whatIsPrintedIsASettingsFile() throws IOException {
+        final String first = print(0, REQUIRED + "members = 1=a:1,2=b:1", "--rebuild");
+        assertEquals(first.replaceAll(" +# .*", ""), print(0, first).replaceAll(" +# .*", ""));
+    }
+
+    @Test
+    void theKeyIsNeverPrintedNotEvenWhenItIsTakenForTheSettings() throws IOException {
+        final Path keyFile = dir.resolve("key");
+        assertEquals(0, Main.commandLine("keygen").execute("keygen", keyFile.toString()));
+        final String key = Files.readString(keyFile).strip();
+        final String printed = print(0, REQUIRED + "cluster-key-file = " + keyFile) + print(2, key);
+        assertTrue(printed.contains("# cluster key "), printed);
+        assertFalse(printed.contains(key.substring(key.length() - 20, key.length() - 4)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"hartbeat = 5ms | did you mean 'heartbeat'?", "heartbeat = 5 | is not a time",
+        "heartbeat 5ms | name = value", "heartbeat = | name = value", "id = 2 | also set at", "rebuild = maybe | maybe",
+        "bootstrap = true | balsa init", "unsafe-recover = TRUE | for one start", "members = 1 | --members"})
+    void aMistakeIsNamedWithItsLine(String line, String named) throws IOException {
+        final String said = print(2, REQUIRED + line);
+        assertEquals(1, said.lines().count(), said);
+        assertTrue(said.startsWith("balsa: " + file() + ":4: ") && said.contains(named), said);
+    }
+
+    @Test
+    void aWrongVariableIsNamed() throws IOException {
+        environment.put("BALSA_NODE_HARTBEAT", "5ms");
+        assertTrue(print(0, REQUIRED).contains("did you mean BALSA_NODE_HEARTBEAT?"));
+        environment.put("BALSA_NODE_ID", "one");
+        assertTrue(print(2, REQUIRED).contains("balsa: BALSA_NODE_ID: "));
+    }
+
+    private Path file() {
+        return dir.resolve("node.conf");
+    }
+
+    private String print(int status, String settings, String... options) throws IOException {
+        environment.put("BALSA_NODE_CONFIG", Files.writeString(file(), settings).toString());
+        final CommandLine balsa = Main.commandLine("node");
+        balsa.getSubcommands().get("node").getCommandSpec().preprocessor(new NodeSettings(environment));
+        final ByteArrayOutputStream said = new ByteArrayOutputStream();
+        final PrintStream out = System.out;
+        final PrintStream err = System.err;
+        System.setOut(new PrintStream(said, true, UTF_8));
+        System.setErr(System.out);
+        try {
+            assertEquals(status, balsa.execute(Stream.concat(Stream.of("node", "--print-config"), Stream.of(options))
+                .toArray(String[]::new)), () -> said.toString(UTF_8));
+        } finally {
+            System.setOut(out);
+            System.setErr(err);
+        }
+        return said.toString(UTF_8);
+    }
+}
