@@ -239,6 +239,7 @@ final class Applier<R> {
                 + "): this node stops; run the version of the state machine that wrote it, or start this node with"
                 + " --rebuild", call.failure);
         }
+        snapshots.meters().restored(call.snapshot, call.endedNs - call.startedNs);
         if (toRestore != null && toRestore.index() == call.index) { // else another one has come meanwhile
             toRestore = null;
         }
@@ -255,6 +256,9 @@ final class Applier<R> {
     }
 
     private void countSlow(long tookNs) {
+        if (FlightEvents.areWanted()) {
+            FlightEvents.SlowApply.report(call.kind.name(), call.index, tookNs);
+        }
         slowCalls++;
         slowestNs = Math.max(slowestNs, tookNs);
         if (worthTelling == null || tookNs > 2 * worthTelling.tookNs()) {

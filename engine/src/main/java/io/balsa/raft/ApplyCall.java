@@ -25,7 +25,7 @@ class ApplyCall<R> {
     boolean appliesCommand;
     boolean digestsState;
     long startedNs;
-    private SnapshotStore.Snapshot snapshot;
+    SnapshotStore.Snapshot snapshot;
     Look<?> look;
 
     R reply;

@@ -11,11 +11,17 @@ final class Callers {
     private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
 
     private final Slots slots;
+    private final CallMeters meters;
     private boolean isolated;
     private volatile Throwable thrown;
 
-    Callers(Slots slots) {
+    Callers(Slots slots, CallMeters meters) {
         this.slots = slots;
+        this.meters = meters;
+    }
+
+    CallMeters meters() {
+        return meters;
     }
 
     /** From now on what a completion throws is kept in {@link #thrown}. Before, it comes out of the calls here. */
@@ -29,22 +35,27 @@ final class Callers {
     }
 
     void committed(int slot, long index, Object reply) {
+        meters.committed();
         tell(slot, Answer.COMMITTED, index, reply);
     }
 
     void rejected(int slot, Outcome.Reason reason, int leaderHint) {
+        meters.rejected(reason);
         tell(slot, Answer.REJECTED, leaderHint, reason);
     }
 
     void indeterminate(int slot, Outcome.Cause cause) {
+        meters.indeterminate();
         tell(slot, Answer.INDETERMINATE, 0, cause);
     }
 
     void readable(int slot, long readIndex) {
+        meters.readable(slot);
         tell(slot, Answer.READABLE, readIndex, null);
     }
 
     void notReadable(int slot, Outcome.Reason reason, int leaderHint) {
+        meters.notReadable(slot);
         tell(slot, Answer.NOT_READABLE, leaderHint, reason);
     }
 

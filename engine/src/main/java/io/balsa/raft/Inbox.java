@@ -47,6 +47,7 @@ final class Inbox implements Transport.FrameHandler {
     private final SnapshotSender sender;
     private final Reads reads;
     private final Optional<ClusterTime> time;
+    private final PeerMeters meters;
     private final long clusterId;
     private final int selfId;
 
@@ -89,6 +90,7 @@ final class Inbox implements Transport.FrameHandler {
         this.sender = sender;
         this.storage = storage;
         this.trouble = trouble;
+        meters = new PeerMeters(core, links.rows());
         clusterId = storage.identity().clusterId();
         selfId = storage.identity().nodeId();
     }
@@ -97,6 +99,10 @@ final class Inbox implements Transport.FrameHandler {
     void at(long cycleNowNs) {
         nowNs = cycleNowNs;
         core.onCycle(cycleNowNs);
+    }
+
+    PeerMeters meters() {
+        return meters;
     }
 
     /** Frames dropped so far. */
@@ -323,6 +329,7 @@ final class Inbox implements Transport.FrameHandler {
             entries = EntryBatch.NONE;
         }
         core.onAppendEntries(envelope.from(), term, round, prevLogIndex, prevLogTerm, leaderCommit, entries, nowNs);
+        meters.onAppend(term, leaderCommit, nowNs);
     }
 
     private void onAppendResult(int end) {
@@ -330,6 +337,8 @@ final class Inbox implements Transport.FrameHandler {
             dropped++;
             return;
         }
+        meters.onResult(row, appendResult.term(), appendResult.round(), appendResult.success() == BooleanType.YES,
+            appendResult.diskFull() == BooleanType.YES, nowNs);
         links.promises(row, appendResult.term(), appendResult.matchIndex());
         final boolean voter = appendResult.voter() == BooleanType.YES && credentials.count(row);
         core.onPeerDiskFull(envelope.from(), appendResult.diskFull() == BooleanType.YES);

@@ -24,6 +24,7 @@ final class NodeEffects implements Effects, Rows.Table {
     private final StateChecks checks;
     private final SnapshotSender sender;
     private final Stages stages;
+    private final ElectionMeters meters = new ElectionMeters();
     private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
     private final Credentials credentials;
     private final Whereabouts whereabouts;
@@ -225,6 +226,7 @@ final class NodeEffects implements Effects, Rows.Table {
     /** Callers that wait on this node's leadership are told at once that it is over. */
     @Override
     public void roleChanged(Role role, long term, int leaderId) {
+        meters.roleChanged(role, term, leaderId);
         leader = leaderId;
         events.role(role, term, leaderId);
         checks.leads(role == Role.LEADER);
@@ -243,5 +245,9 @@ final class NodeEffects implements Effects, Rows.Table {
     /** How often this node was elected. */
     long elections() {
         return elections;
+    }
+
+    ElectionMeters meters() {
+        return meters;
     }
 }

@@ -72,9 +72,18 @@ final class NodeEvents {
         }
     }
 
+    boolean diskIsFull() {
+        return diskIsFull;
+    }
+
     void snapshotBegun(long index) {
         snapshotIndex = index;
         snapshotSinceNs = nowNs;
+    }
+
+    /** Returns how long ago the last snapshot was begun. */
+    long snapshotAgeNs() {
+        return nowNs - snapshotSinceNs;
     }
 
     void snapshotTaken(Snapshot snapshot) {

@@ -77,14 +77,23 @@ class Proposals<R> {
         Objects.requireNonNull(completion, "completion");
         buffer.boundsCheck(offset, length); // before the claim: one that is not committed blocks the ring
         if (length > maxCommandBytes) {
+            callers.meters().rejected(Outcome.Reason.TOO_LARGE);
             return TOO_LARGE;
         }
-        return publish(COMMAND, completion, 0, buffer, offset, length);
+        final int code = publish(COMMAND, completion, 0, buffer, offset, length);
+        if (code == OVERLOADED) {
+            callers.meters().rejected(Outcome.Reason.OVERLOADED);
+        }
+        return code;
     }
 
     int offerRead(Reading reading, ReadCompletion completion) {
         Objects.requireNonNull(completion, "completion");
-        return publish(READ, completion, reading.maxAgeNs(), null, 0, 0);
+        final int code = publish(READ, completion, reading.maxAgeNs(), null, 0, 0);
+        if (code == OVERLOADED) {
+            callers.meters().readRefused();
+        }
+        return code;
     }
 
     private int publish(int type, Object waiter, long maxAgeNs, DirectBuffer buffer, int offset, int length) {

@@ -61,6 +61,7 @@ public final class RaftAgent<R> {
     private final boolean countsInMemory;
     private final Snapshots snapshots;
     private final Stages stages;
+    private final NodeMeters meters;
     private final SnapshotReceiver receiver;
     private final OffLoop offLoop;
     private final Outbox outbox;
@@ -148,7 +149,7 @@ public final class RaftAgent<R> {
             recovered.terms(), snapshots.newest().map(Snapshot::index).orElse(0L), effects, random, nowNs);
         credentials.configured(members);
         whereabouts.begin(members);
-        callers = new Callers(slots);
+        callers = new Callers(slots, new CallMeters(clock));
         reads = new Reads(core, configurations, links, outbox, callers, config.maxPending(),
             config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());
         final int level = Math.min(storage.newestLevel(), Membership.NEWEST_LEVEL);
@@ -175,6 +176,8 @@ public final class RaftAgent<R> {
             core::persistedIndex);
         acquaintance = new Acquaintance(core, configurations, links, outbox, trouble, whereabouts, transport,
             config.electionTimeout().toNanos());
+        meters = new NodeMeters(rows, inbox.meters(), effects.meters(), callers.meters(), slots, stages,
+            snapshots.meters(), sender, log);
         handOvers = new HandOvers(core);
         changes = new Changes(core, configurations, registrar, transport, log.maxCommandLength());
         onPersisted = countsInMemory ? core::onPersisted : (index, term) -> {
@@ -436,6 +439,11 @@ public final class RaftAgent<R> {
             peers, inbox.dropped(), outbox.refused(), snapshots.status(), checks.status(), applier.status(),
             stages.status(), failure,
             new Membership.Entry(configurations.newestIndex(), newestMembers().membership()), isRemoved());
+    }
+
+    /** Returns what this node has counted so far, with the status that was just taken. */
+    RaftMetrics metrics(RaftStatus status) {
+        return meters.read(status, events.diskIsFull(), nowNs);
     }
 
     private Members newestMembers() {

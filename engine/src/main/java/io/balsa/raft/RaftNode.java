@@ -85,6 +85,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     private final AtomicLong statusAsked = new AtomicLong();
     private volatile long statusAnswered;
     private volatile RaftStatus status;
+    private volatile boolean metricsAsked;
+    private volatile RaftMetrics metrics;
     private volatile boolean ended;
 
     private RaftNode(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine) {
@@ -97,6 +99,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             this::runOffLoop, new SplittableRandom(), nowNs(), this::nowNs);
         agent.callers().isolate();
         status = agent.status();
+        metrics = agent.metrics(status);
         patienceNs = config.heartbeatInterval().toNanos() / 2;
         first = new NodeThread(this, name + "-loop", this::run);
         second = new NodeThread(this, name + "-watch", this::run);
@@ -217,6 +220,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
                 final long asked = statusAsked.get();
                 if (asked > statusAnswered) {
                     status = agent.status();
+                    if (metricsAsked) {
+                        metricsAsked = false;
+                        metrics = agent.metrics(status);
+                    }
                     statusAnswered = asked;
                 }
                 if (agent.heldUpAt() != 0) {
@@ -263,6 +270,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         attempt(() -> status = agent.status());
         attempt(() -> listeners.publish(new RaftEvent.Stopped(status.appliedIndex(), status.failure())));
         listeners.end();
+        attempt(() -> metrics = agent.metrics(status));
         ended = true;
         LockSupport.unpark(loop == first ? second : first);
         Promise.complete(end, status.failure());
@@ -582,6 +590,13 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             LockSupport.parkNanos(this, STATUS_POLL_NS);
         }
         return status;
+    }
+
+    /** Returns what the node has counted and timed since its start. Waits for the loop as {@link #status} does. */
+    public RaftMetrics metrics() {
+        metricsAsked = true;
+        status();
+        return metrics;
     }
 
     /**

@@ -44,6 +44,7 @@ final class Reads {
      * @param maxAgeNs see {@link Reading}
      */
     void ask(int slot, long maxAgeNs) {
+        callers.meters().readAsked(slot, maxAgeNs);
         if (maxAgeNs == Reading.STALE.maxAgeNs()) {
             if (freshness.ageNs(nowNs) >= NEWS_NS && othersAnswer()) {
                 questions.wonder();

@@ -54,4 +54,8 @@ final class Slots {
     boolean allAreFree() {
         return free.size() == number.length;
     }
+
+    int taken() {
+        return Math.max(0, number.length - free.size());
+    }
 }

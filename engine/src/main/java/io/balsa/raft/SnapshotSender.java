@@ -234,6 +234,16 @@ final class SnapshotSender implements Rows.Table {
         }
     }
 
+    /** Returns how much this follower has on its disk of the snapshot on its way. */
+    long bytesWritten(int row) {
+        return transfers[row] == null ? 0 : transfers[row].written;
+    }
+
+    /** Returns the length of that snapshot, 0 without a transfer. */
+    long bytesInAll(int row) {
+        return transfers[row] == null ? 0 : transfers[row].snapshot.length();
+    }
+
     /** This server leads no more: nobody needs anything of it. */
     void stop() {
         for (int row = 0; row < rows.count(); row++) {

@@ -33,6 +33,7 @@ final class Snapshots {
     private final SnapshotStore store;
     private final OffLoop.Lane lane;
     private final NodeEvents events;
+    private final SnapshotMeters meters = new SnapshotMeters();
     private Optional<Configurations> configurations = Optional.empty();
     private final SnapshotRequests requests = new SnapshotRequests();
     /** For each peer the snapshot that it was sent and has not been led away from yet, {@link #NOTHING} if none. */
@@ -177,6 +178,7 @@ final class Snapshots {
         writing = false;
         taken++;
         events.snapshotTaken(snapshot);
+        meters.written(snapshot, events.snapshotAgeNs());
         failure = Optional.empty();
         worthTelling = null;
         become(snapshot);
@@ -266,5 +268,9 @@ final class Snapshots {
         final long index = newest.isPresent() ? newest.get().index() : 0;
         return new RaftStatus.Snapshots(index, log.firstIndex(), taken, installed,
             writing, received, receiving, failure);
+    }
+
+    SnapshotMeters meters() {
+        return meters;
     }
 }

@@ -1,10 +1,16 @@
 package io.balsa.raft;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
+import io.balsa.raft.spi.DurationRecorder;
+import io.balsa.raft.spi.Durations;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -43,6 +49,7 @@ final class Stages {
     private final LongSupplier clock;
     private final Histogram[] filling;
     private final Histogram[] shown;
+    private final DurationRecorder[] totals;
     private long windowNs;
 
     private volatile boolean wanting = true;
@@ -65,6 +72,8 @@ final class Stages {
         this.clock = clock;
         filling = histograms(measured);
         shown = histograms(measured);
+        totals = new DurationRecorder[measured];
+        Arrays.setAll(totals, stage -> new DurationRecorder());
     }
 
     /** Measures nothing, for a node that has no clock to read within a cycle. */
@@ -170,6 +179,7 @@ final class Stages {
     private void record(Stage stage, long tookNs) {
         if (stage.ordinal() < filling.length) {
             filling[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, LONGEST_NS));
+            totals[stage.ordinal()].record(tookNs);
         }
     }
 
@@ -212,5 +222,14 @@ final class Stages {
             }
         }
         return stages;
+    }
+
+    /** Returns the durations of each stage since the node started, whatever {@link #restart} did. */
+    Map<String, Durations> totals() {
+        final Map<String, Durations> byName = new LinkedHashMap<>();
+        for (int i = 0; i < totals.length; i++) {
+            byName.put(STAGES[i].name().toLowerCase(Locale.ROOT), totals[i].read());
+        }
+        return Collections.unmodifiableMap(byName);
     }
 }

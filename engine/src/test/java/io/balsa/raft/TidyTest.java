@@ -47,8 +47,7 @@ final class TidyTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final List<String> MODULES =
         List.of("engine", "engine/testkit", "engine/tests", "engine/node", "transport-aeron", "log-mmap", "kv",
-            "mapreduce",
-            "benchmarks");
+            "engine/monitor", "mapreduce", "benchmarks");
 
     @Test
     void theCoreNeedsTheLanguageAndItselfOnly() {

@@ -13,6 +13,7 @@ import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderEncoder;
 import io.balsa.mmap.record.TruncateDecoder;
+import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.TimerSlack;
@@ -42,6 +43,7 @@ final class LogWriter implements Runnable {
     private final LogLength length;
     private final DirectoryForces directories;
     private final WriterIdle idle;
+    private final ForceMeter meter = new ForceMeter();
 
     private final UnsafeBuffer tailBuffer;
     private final ByteBuffer tailBytes;
@@ -88,6 +90,11 @@ final class LogWriter implements Runnable {
     /** The record sequence up to which everything is durable; for the thread that waited for this one to end. */
     long durableRecordSeq() {
         return durableRecordSeq;
+    }
+
+    /** Returns how long the forces have taken. Any thread. */
+    Durations forces() {
+        return meter.read();
     }
 
     /** Begins the first segment of this run, on the opener's thread, before the log thread starts. */
@@ -173,7 +180,9 @@ final class LogWriter implements Runnable {
 
     /** Writes what is still to be written, makes it durable, and only then says so. */
     private void force() throws IOException {
+        meter.begin(System.nanoTime());
         batch.force();
+        meter.end(nextIndex - 1, nextRecordSeq - 1 - durableRecordSeq, System.nanoTime());
         if (progress.poisoned()) { // by who forces zeros in the same file: what it was told of may be ours
             throw new IOException("the log has failed elsewhere");
         }

@@ -8,6 +8,7 @@ import io.balsa.mmap.record.CompactionEncoder;
 import io.balsa.mmap.record.ResetEncoder;
 import io.balsa.mmap.record.TruncateEncoder;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Threads;
 import org.agrona.DirectBuffer;
@@ -340,6 +341,11 @@ final class MmapRaftLog implements RaftLog {
         countedIndex = counts;
         consumer.onPersisted(counts, terms.termOf(counts));
         return 1;
+    }
+
+    @Override
+    public Durations forces() {
+        return writer.forces();
     }
 
     @Override

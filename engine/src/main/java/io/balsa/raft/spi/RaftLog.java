@@ -147,6 +147,11 @@ public interface RaftLog extends AutoCloseable {
         return false;
     }
 
+    /** Returns how long this log's forces have taken, if it measures them. Also after {@link #close}. */
+    default Durations forces() {
+        return Durations.NONE;
+    }
+
     /** Writes and forces what is pending, marks a clean stop, releases files and threads. */
     @Override
     void close();

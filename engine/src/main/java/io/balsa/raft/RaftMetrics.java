@@ -1,0 +1,64 @@
+package io.balsa.raft;
+
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+import io.balsa.raft.spi.Durations;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Holds what a node has counted and timed since its start, with its status at the same moment.
+ *
+ * @param clockNs           the node's clock when this was taken; it stands still once the node has ended or hangs
+ * @param leaderContactNs   how long ago a leader was heard, or else the node started; 0 on the leader
+ * @param leaderCommitIndex the commit index of a leader that is alive; empty while this node knows of no such leader
+ * @param stages            the durations of sampled commands, by {@link RaftStatus.Stage#name}
+ * @param followers         the other members, while this node leads
+ */
+@NullMarked
+public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
+                          Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
+                          List<Follower> followers) {
+    /**
+     * Counts elections.
+     *
+     * @param timeouts      how often this node missed a leader and asked for pre-votes
+     * @param started       how often it became a candidate
+     * @param leaderChanges in how many terms it has seen a leader, itself included
+     */
+    public record Elections(long timeouts, long started, long leaderChanges) {
+    }
+
+    /**
+     * Counts the commands and reads that were offered to this node, by outcome.
+     *
+     * @param pending           commands and reads that wait for their outcome
+     * @param linearizableReads the durations of sampled reads that needed the leader's confirmation
+     * @param boundedReads      the same of reads with {@link Reading#atMost}
+     */
+    public record Calls(int pending, long committed, Map<Outcome.Reason, Long> rejected, long indeterminate,
+                        long reads, long readsRefused, Durations linearizableReads, Durations boundedReads) {
+    }
+
+    /**
+     * Describes the work of this node's disk.
+     *
+     * @param snapshotsWritten  each from the frozen state to the durable file
+     * @param snapshotsRestored each from the file to the state machine
+     */
+    public record Disk(boolean full, Durations forces, Durations snapshotsWritten, Durations snapshotsRestored) {
+    }
+
+    /**
+     * Describes a follower as its leader sees it.
+     *
+     * @param backtracks     how often it rejected entries because they did not continue its log
+     * @param roundTrips     from a message to its first answer, which may wait for the follower's disk
+     * @param snapshotSent   the bytes that it has of the snapshot on its way
+     * @param snapshotLength the length of that snapshot; 0 without a transfer
+     */
+    public record Follower(RaftStatus.Peer peer, boolean diskFull, long backtracks, Durations roundTrips,
+                           long snapshotSent, long snapshotLength) {
+    }
+}
