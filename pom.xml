@@ -18,6 +18,7 @@
     <module>log-mmap</module>
     <module>transport-aeron</module>
     <module>engine/node</module>
+    <module>engine/monitor</module>
     <module>engine/tests</module>
     <module>kv</module>
     <module>mapreduce</module>
@@ -36,7 +37,7 @@
     <sbe.version>1.38.1</sbe.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <netty.version>4.2.7.Final</netty.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <gson.version>2.13.2</gson.version>
@@ -99,6 +100,7 @@
       <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>

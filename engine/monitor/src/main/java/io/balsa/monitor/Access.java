@@ -1,0 +1,44 @@
+package io.balsa.monitor;
+
+import java.net.InetAddress;
+import java.util.Optional;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Decides who may see the metrics and the data of the page. The probes are open to all. */
+@FunctionalInterface
+@NullMarked
+public interface Access {
+    /** Lets every client in that reaches the port. */
+    Access OPEN = client -> Verdict.ALLOWED;
+
+    /** Decides about one request. May block; the thread is interrupted when the request is abandoned. */
+    Verdict check(Client client) throws InterruptedException;
+
+    /** Names the answers to a request. */
+    enum Verdict {
+        ALLOWED,
+        /** Status 401. */
+        NEEDS_LOGIN,
+        /** Status 403. */
+        NEEDS_CERTIFICATE,
+        /** Status 503: the node cannot tell now. */
+        UNKNOWN
+    }
+
+    /**
+     * Describes the sender of a request.
+     *
+     * @param hasCertificate whether it showed a trusted certificate in the TLS handshake
+     */
+    record Client(InetAddress address, Optional<Login> login, boolean hasCertificate) {
+    }
+
+    /** Holds the name and the password of HTTP Basic authentication, decoded as UTF-8. */
+    record Login(String user, String password) {
+        @Override
+        public String toString() {
+            return "Login[user=" + user + "]";
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.balsa.monitor;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Membership;
+
+/**
+ * Judges a node by successive readings. A node is ready when it has applied all that the group had at some moment of
+ * the last five seconds. So a node under load is ready although it always trails a little, and an election does not
+ * take all members out of a load balancer.
+ */
+final class HealthCheck {
+    private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long HUNG_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private record Mark(long index, long atNs) {
+    }
+
+    private final Deque<Mark> marks = new ArrayDeque<>();
+    private long nodeClockNs = -1;
+    private long answeredNs;
+
+    Health judge(RaftMetrics metrics, long nowNs) {
+        final RaftStatus status = metrics.status();
+        final boolean answered = metrics.clockNs() != nodeClockNs;
+        if (answered) {
+            nodeClockNs = metrics.clockNs();
+            answeredNs = nowNs;
+            // After a restart of all members the commit index starts low, so the end of the log counts as well.
+            metrics.leaderCommitIndex()
+                .ifPresent(commit -> marks.add(new Mark(Math.max(commit, status.lastIndex()), nowNs)));
+        }
+        marks.removeIf(mark -> nowNs - mark.atNs > RECENT_NS);
+        if (!answered && marks.isEmpty()) {
+            return new Health(nowNs - answeredNs < HUNG_NS, false, "the Raft loop does not answer");
+        }
+        final Optional<Membership.Member> self = status.members().membership().find(status.nodeId());
+        if (status.removed() || self.isEmpty()) {
+            return Health.notReady("not a member of the group");
+        }
+        if (marks.isEmpty()) {
+            return Health.notReady("no leader");
+        }
+        if (marks.stream().allMatch(mark -> status.appliedIndex() < mark.index)) {
+            return Health.notReady("catching up");
+        }
+        // A rolling restart must wait for a rebuilt member's vote, or stopping the next member loses the majority.
+        return !status.voter() && (self.get().votes() || self.get().willVote())
+            ? Health.notReady("not voting yet") : Health.READY;
+    }
+}

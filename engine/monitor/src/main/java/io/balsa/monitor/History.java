@@ -1,0 +1,97 @@
+package io.balsa.monitor;
+
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.balsa.raft.RaftEvent;
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.spi.Durations;
+
+/** Keeps a node's last five minutes of rates and latencies, and its last events, for the page. Any thread. */
+final class History {
+    private static final int MOST_POINTS = 300;
+    private static final int MOST_EVENTS = 50;
+
+    /**
+     * Describes one second.
+     *
+     * @param entries committed by the group, per second
+     * @param reads   served by this node, per second
+     * @param stages  the median and the 99th percentile, in nanoseconds
+     */
+    record Point(long second, boolean leads, long entries, long reads, Map<String, List<Long>> stages) {
+    }
+
+    /** Says that this node has learnt of a leader, or lost it: then {@code leader} is negative. */
+    record Leader(long atMs, long term, int leader, long leaderlessMs) {
+    }
+
+    record Note(long atMs, String text) {
+    }
+
+    private final Deque<Point> points = new ArrayDeque<>();
+    // Kept apart, so that frequent snapshots do not push the elections out.
+    private final Deque<Leader> leaders = new ArrayDeque<>();
+    private final Deque<Note> notes = new ArrayDeque<>();
+    private boolean diverged;
+
+    synchronized void add(Sample sample) {
+        final RaftMetrics now = sample.now();
+        final RaftMetrics before = sample.before();
+        final double seconds = (now.clockNs() - before.clockNs()) / 1e9;
+        if (seconds <= 0) {
+            return;
+        }
+        final Map<String, List<Long>> stages = new HashMap<>();
+        now.stages().forEach((name, all) -> {
+            final Durations recent = all.since(before.stages().get(name));
+            recent.quantileNs(0.5)
+                .ifPresent(median -> stages.put(name, List.of(median, recent.quantileNs(0.99).orElseThrow())));
+        });
+        // A node that catches up commits old entries, which are no throughput of the group.
+        final long entries = before.leaderCommitIndex().isEmpty() ? now.calls().committed() - before.calls().committed()
+            : Math.max(0, now.leaderCommitIndex().orElse(now.status().commitIndex())
+                - before.leaderCommitIndex().getAsLong());
+        keep(points, MOST_POINTS, new Point(sample.at().getEpochSecond(), now.status().role() == Role.LEADER,
+            Math.round(entries / seconds), Math.round((now.calls().reads() - before.calls().reads()) / seconds),
+            stages));
+    }
+
+    synchronized void onEvent(RaftEvent event, Instant at) {
+        diverged |= event instanceof RaftEvent.Diverged;
+        if (event instanceof RaftEvent.LeaderChanged change) {
+            keep(leaders, MOST_EVENTS,
+                new Leader(at.toEpochMilli(), change.term(), change.leaderId(), change.leaderless().toMillis()));
+        } else if (!(event instanceof RaftEvent.RoleChanged)) {
+            keep(notes, MOST_EVENTS, new Note(at.toEpochMilli(), event.describe()));
+        }
+    }
+
+    private static <T> void keep(Deque<T> last, int most, T item) {
+        if (last.size() == most) {
+            last.removeFirst();
+        }
+        last.addLast(item);
+    }
+
+    synchronized List<Point> pointsAfter(long second) {
+        return points.stream().filter(point -> point.second > second).toList();
+    }
+
+    synchronized List<Leader> leaders() {
+        return List.copyOf(leaders);
+    }
+
+    synchronized List<Note> notes() {
+        return List.copyOf(notes);
+    }
+
+    synchronized boolean hasDiverged() {
+        return diverged;
+    }
+}

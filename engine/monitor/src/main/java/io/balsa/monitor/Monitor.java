@@ -1,0 +1,180 @@
+package io.balsa.monitor;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.balsa.raft.RaftListener;
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.GuardedLogger;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reads a node once a second, for {@link MonitorServer}, {@link MicrometerMetrics} and health checks. They are served
+ * from the last reading, so their requests never reach the node's loop. Any thread may call it.
+ *
+ * <pre>{@code
+ * Monitor monitor = Monitor.of(node).directory(dir).start();
+ * }</pre>
+ */
+@NullMarked
+public final class Monitor implements AutoCloseable {
+    private static final long PERIOD_MS = 1_000;
+    private static final long DISK_PERIOD_MS = 5_000;
+
+    private final RaftNode<?> node;
+    private final CompletableFuture<Optional<String>> ended;
+    private final List<Consumer<MetricSink>> sources;
+    private final Optional<Supplier<List<JobProgress>>> jobs;
+    private final History history = new History();
+    private final RaftListener listener = history::onEvent;
+    private final HealthCheck check = new HealthCheck();
+    private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile Sample sample;
+    private volatile Optional<DiskUsage> disk = Optional.empty();
+
+    /** Collects what a monitor shows beside its node. */
+    public static final class Builder {
+        private final RaftNode<?> node;
+        private final List<Consumer<MetricSink>> sources = new ArrayList<>();
+        private Optional<Path> directory = Optional.empty();
+        private Optional<Supplier<List<JobProgress>>> jobs = Optional.empty();
+
+        private Builder(RaftNode<?> node) {
+            this.node = Objects.requireNonNull(node, "node");
+        }
+
+        /** Names the node's directory. Without it, free space and the lengths of files are left out. */
+        public Builder directory(Path dir) {
+            if (!Files.isDirectory(dir)) {
+                throw new IllegalArgumentException(dir + " is no directory; give the one that the node runs in");
+            }
+            directory = Optional.of(dir);
+            return this;
+        }
+
+        /** Adds metrics of the service. The source is called by any thread. */
+        public Builder metrics(Consumer<MetricSink> source) {
+            sources.add(Objects.requireNonNull(source, "source"));
+            return this;
+        }
+
+        /** Adds the service's jobs to the page, oldest first. The source is called by any thread. */
+        public Builder jobs(Supplier<List<JobProgress>> source) {
+            jobs = Optional.of(source);
+            return this;
+        }
+
+        /** Starts reading, on daemon threads that end with the node or with {@link Monitor#close}. */
+        public Monitor start() {
+            final Monitor monitor = new Monitor(this);
+            node.addListener(monitor.listener);
+            monitor.repeat("monitor", PERIOD_MS, monitor::refresh);
+            // On a thread of its own: a disk that hangs is when the other figures matter most.
+            directory.ifPresent(dir -> monitor.repeat("disk", DISK_PERIOD_MS, () -> monitor.disk = DiskUsage.of(dir)));
+            return monitor;
+        }
+    }
+
+    private Monitor(Builder builder) {
+        node = builder.node;
+        ended = node.ended();
+        sources = List.copyOf(builder.sources);
+        jobs = builder.jobs;
+        final RaftMetrics first = node.metrics();
+        sample = new Sample(Instant.now(), first, first, Health.STARTING);
+    }
+
+    /** Begins to describe the monitor of a running node. */
+    public static Builder of(RaftNode<?> node) {
+        return new Builder(node);
+    }
+
+    private void repeat(String name, long periodMs, Runnable task) {
+        Thread.ofPlatform().daemon().name("balsa-" + sample.status().nodeId() + "-" + name).start(() -> {
+            boolean warned = false;
+            boolean last;
+            do {
+                last = ended.isDone();
+                try {
+                    task.run();
+                } catch (RuntimeException e) { // of the service's sources or registry; health must stay current
+                    if (!warned) {
+                        warned = true;
+                        GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
+                            "reading the metrics failed, so some are outdated; this is logged once", e);
+                    }
+                }
+            } while (!last && awaitNext(periodMs));
+        });
+    }
+
+    /** Waits for a multiple of the period by the wall clock, so that all members measure the same seconds. */
+    private boolean awaitNext(long periodMs) {
+        try {
+            return !closed.await(periodMs - System.currentTimeMillis() % periodMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    synchronized void refresh() {
+        final RaftMetrics now = node.metrics();
+        final Sample next = new Sample(Instant.now(), now, sample.now(), check.judge(now, System.nanoTime()));
+        sample = next;
+        history.add(next);
+        subscribers.forEach(Runnable::run);
+    }
+
+    /** Returns what the probes {@code /live} and {@code /ready} answer. */
+    public Health health() {
+        return ended.isDone() ? Health.STOPPED : closed.getCount() == 0 ? Health.notReady("stopping") : sample.health();
+    }
+
+    /** Gives the metrics of the node and of the service to a sink. */
+    public void collect(MetricSink sink) {
+        new RaftSeries(sample.now(), sink).write(health(), history.hasDiverged(), disk);
+        sources.forEach(source -> source.accept(sink));
+    }
+
+    /** Returns the tasks that run after each reading, for adding and removing. */
+    List<Runnable> subscribers() {
+        return subscribers;
+    }
+
+    Sample sample() {
+        return sample;
+    }
+
+    History history() {
+        return history;
+    }
+
+    Optional<DiskUsage> disk() {
+        return disk;
+    }
+
+    Optional<List<JobProgress>> jobs() {
+        return jobs.map(Supplier::get);
+    }
+
+    /** Stops reading. The node goes on, and counts as not ready from now on. */
+    @Override
+    public void close() {
+        closed.countDown();
+        node.removeListener(listener);
+    }
+}

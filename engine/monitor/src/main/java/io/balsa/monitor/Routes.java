@@ -1,0 +1,189 @@
+package io.balsa.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpsExchange;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Membership;
+
+/** Answers the requests to a node's HTTP port. All of them only read. */
+final class Routes implements HttpHandler {
+    private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/dist/";
+    private static final String PAGE = "io/balsa/monitor/page/";
+    private static final String SCRIPT = "text/javascript";
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; "
+        + "connect-src *; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    private static final Pattern AFTER = Pattern.compile("after=(\\d{1,18})");
+    private static final String BASIC = "Basic ";
+
+    private record Reply(int status, String type, String body) {
+        static Reply line(int status, String text) {
+            return new Reply(status, "text/plain", text + "\n");
+        }
+    }
+
+    private record Served(Monitor monitor, Access access) {
+    }
+
+    private final Addresses addresses;
+    private final AtomicBoolean warned = new AtomicBoolean();
+    private volatile Optional<Served> served = Optional.empty();
+
+    Routes(Addresses addresses) {
+        this.addresses = addresses;
+    }
+
+    void serve(Monitor monitor, Access access) {
+        served = Optional.of(new Served(monitor, access));
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            final Reply reply = answerOrFail(exchange);
+            final Headers headers = exchange.getResponseHeaders();
+            headers.set("Content-Type", reply.type + "; charset=utf-8");
+            headers.set("Cache-Control", "no-store");
+            headers.set("X-Content-Type-Options", "nosniff");
+            headers.set("Content-Security-Policy", POLICY);
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                exchange.sendResponseHeaders(reply.status, -1);
+            } else {
+                final byte[] body = reply.body.getBytes(UTF_8);
+                exchange.sendResponseHeaders(reply.status, body.length);
+                exchange.getResponseBody().write(body);
+            }
+        }
+    }
+
+    private Reply answerOrFail(HttpExchange exchange) throws IOException {
+        try {
+            return answer(exchange);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the request was abandoned", e);
+        } catch (RuntimeException e) {
+            if (!warned.getAndSet(true)) {
+                GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
+                    "an HTTP request failed and got status 500; this is logged once", e);
+            }
+            return Reply.line(500, "the request failed; see the node's log");
+        }
+    }
+
+    private Reply answer(HttpExchange exchange) throws IOException, InterruptedException {
+        if (!List.of("GET", "HEAD", "OPTIONS").contains(exchange.getRequestMethod())) {
+            exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
+            return Reply.line(405, "this port only reads; use GET");
+        }
+        final Optional<Served> node = served;
+        final Health health = node.map(it -> it.monitor.health()).orElse(Health.STARTING);
+        return switch (exchange.getRequestURI().getPath()) {
+            case "/live" -> health.live() ? Reply.line(200, "live") : Reply.line(503, health.reason());
+            case "/ready" -> Reply.line(health.ready() ? 200 : 503, health.reason());
+            default -> node.isEmpty() ? Reply.line(503, "the node is starting; try again") : show(exchange, node.get());
+        };
+    }
+
+    private Reply show(HttpExchange exchange, Served node) throws IOException, InterruptedException {
+        final List<Membership.Member> members = node.monitor.sample().status().members().membership().members();
+        if (!addresses.acceptsHost(header(exchange, "Host"), members)) {
+            return Reply.line(421, "this node does not know the name in the Host header; use its IP address, or add "
+                + "the name to --http-hosts");
+        }
+        if (addresses.acceptsOrigin(header(exchange, "Origin"), members)) {
+            final Headers headers = exchange.getResponseHeaders();
+            headers.set("Access-Control-Allow-Origin", header(exchange, "Origin"));
+            headers.set("Access-Control-Allow-Headers", "Authorization");
+            headers.set("Access-Control-Allow-Credentials", "true"); // for client certificates
+        }
+        if (exchange.getRequestMethod().equals("OPTIONS")) {
+            return Reply.line(200, "use GET");
+        }
+        final String path = exchange.getRequestURI().getPath();
+        return switch (path) {
+            case "/metrics" -> refusal(exchange, node.access, "Basic").orElseGet(() -> metrics(node.monitor));
+            // Basic would open the browser's dialog for each member; the page asks once for all of them.
+            case "/state" -> refusal(exchange, node.access, "Form").orElseGet(() -> state(exchange, node.monitor));
+            case "/" -> resource(PAGE + "index.html", "text/html");
+            case "/page.css" -> resource(PAGE + "page.css", "text/css");
+            case "/page.js", "/cluster.js", "/charts.js", "/format.js" -> resource(PAGE + path.substring(1), SCRIPT);
+            case "/uplot.js" -> resource(UPLOT + "uPlot.iife.min.js", SCRIPT);
+            case "/uplot.css" -> resource(UPLOT + "uPlot.min.css", "text/css");
+            default -> Reply.line(404, "no such path; there are /, /metrics, /live and /ready");
+        };
+    }
+
+    private static Reply metrics(Monitor monitor) {
+        final PrometheusText text = new PrometheusText();
+        monitor.collect(text);
+        text.addJvm();
+        return new Reply(200, PrometheusText.CONTENT_TYPE, text.toString());
+    }
+
+    private Reply state(HttpExchange exchange, Monitor monitor) {
+        final Matcher after = AFTER.matcher(Objects.toString(exchange.getRequestURI().getQuery(), ""));
+        return new Reply(200, "application/json",
+            PageState.of(monitor, addresses, after.matches() ? Long.parseLong(after.group(1)) : 0).json());
+    }
+
+    private static Reply resource(String name, String type) throws IOException {
+        try (InputStream bytes = Routes.class.getClassLoader().getResourceAsStream(name)) {
+            return new Reply(200, type, new String(Objects.requireNonNull(bytes, name).readAllBytes(), UTF_8));
+        }
+    }
+
+    private static Optional<Reply> refusal(HttpExchange exchange, Access access, String scheme)
+        throws InterruptedException {
+        return switch (access.check(new Access.Client(exchange.getRemoteAddress().getAddress(),
+            login(header(exchange, "Authorization")), hasCertificate(exchange)))) {
+            case ALLOWED -> Optional.empty();
+            case NEEDS_LOGIN -> {
+                exchange.getResponseHeaders().set("WWW-Authenticate", scheme + " realm=\"balsa\", charset=\"UTF-8\"");
+                yield Optional.of(Reply.line(401, "give a user's name and password, by HTTP Basic authentication"));
+            }
+            case NEEDS_CERTIFICATE -> Optional.of(Reply.line(403, "show a client certificate that this node trusts"));
+            case UNKNOWN -> Optional.of(Reply.line(503, "this node cannot check who has access now; try again"));
+        };
+    }
+
+    /** Takes a malformed header for a missing one. */
+    private static Optional<Access.Login> login(String header) {
+        if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+            return Optional.empty();
+        }
+        try {
+            final String[] parts =
+                new String(Base64.getDecoder().decode(header.substring(BASIC.length()).strip()), UTF_8).split(":", 2);
+            return parts.length == 2 ? Optional.of(new Access.Login(parts[0], parts[1])) : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasCertificate(HttpExchange exchange) {
+        try {
+            return exchange instanceof HttpsExchange secure && secure.getSSLSession().getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException e) {
+            return false;
+        }
+    }
+
+    private static String header(HttpExchange exchange, String name) {
+        return Objects.toString(exchange.getRequestHeaders().getFirst(name), "");
+    }
+}

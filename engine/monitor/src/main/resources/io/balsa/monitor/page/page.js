@@ -1,0 +1,200 @@
+// Shows the cluster, once a second.
+import {chart} from './charts.js';
+import {Cluster} from './cluster.js';
+import {UNKNOWN, age, bytes, clock, compact, count, element, fill, nanos} from './format.js';
+
+const STAGES = {
+  queue: ['Queue', 'from the caller to the Raft loop'],
+  send: ['Send', 'from the append to the network'],
+  force: ['Leader disk', 'from the append to the leader’s disk'],
+  follower_force: ['Follower disk', 'from arrival to the slowest follower’s disk'],
+  commit: ['Commit', 'from the append to a majority'],
+  apply: ['Apply', 'from the commit to the result'],
+  answer: ['Answer', 'completing the caller'],
+  total: ['Total', 'from the proposal to its answer'],
+};
+const $ = selector => document.querySelector(selector);
+const percent = share => `${100 * Math.max(0, Math.min(1, share || 0))}%`;
+const bar = (tone, ...shares) =>
+  element(`div.bar.${tone}`, {}, shares.map(share => element('i', {style: {width: percent(share)}})));
+const logLine = (atMs, ...rest) => element('li', {}, element('span.muted', {}, clock(atMs)), rest);
+const orElse = (items, text) => items.length ? items : element('li.muted', {}, text);
+
+const cluster = new Cluster();
+const showThroughput = chart($('#throughput'), ['log entries', 'reads'], count, compact);
+const showLatency = chart($('#latency'), ['p50', 'p99'], nanos, nanos);
+let chosenStage = 'total';
+
+/** Judges a member by its own answer, if there is one, and by what the best informed member says of it. */
+function judge(member, best) {
+  const own = cluster.states().find(state => state.id === member.id);
+  const troubles = [...new Set([member.why, ...own?.troubles ?? []].filter(Boolean))];
+  if (own && !own.health.ready && !troubles.length) troubles.push(own.health.reason);
+  if (own && own.leader == null && !troubles.length) troubles.push('no leader');
+  if (troubles.length) return {member, own, tone: own?.health.live ? 'warn' : 'bad', text: troubles.join('; ')};
+  return own || best.role === 'LEADER' ? {member, own, tone: 'good', text: 'in step'}
+    : {member, tone: '', text: member.page ? 'no answer to this page' : 'not known to this node'};
+}
+
+function showVerdict(tone, verdict, detail) {
+  $('#verdict').className = tone;
+  fill($('#verdict'), verdict);
+  fill($('#detail'), detail);
+  document.title = `${verdict} · Balsa`;
+}
+
+function showSummary(best, rows) {
+  const leads = `Node ${best.leader} leads in term ${best.term}`;
+  const troubled = rows.filter(row => row.tone && row.tone !== 'good');
+  if (best.leader == null) {
+    const voters = best.members.filter(member => member.votes).length;
+    showVerdict('bad', 'No leader', `An election needs ${Math.floor(voters / 2) + 1} of ${voters} voters.`);
+  } else if (troubled.length) {
+    showVerdict('warn', leads, troubled.map(row => `Node ${row.member.id}: ${row.text}.`).join(' '));
+  } else if (best.role !== 'LEADER') {
+    showVerdict('', leads, `As node ${best.id} sees it. This page cannot reach the leader, which knows lag and latency.`);
+  } else {
+    showVerdict('good', leads, rows.length > 1 ? `All ${rows.length} members are in step.` : 'It is the only member.');
+  }
+}
+
+function spaceCell(label, space, describe) {
+  const share = space?.used / space?.size;
+  return element('td', {'data-label': label, title: space && `${bytes(space.used)} of ${bytes(space.size)} used`},
+    space ? [describe(space), bar(share > 0.9 ? 'warn' : '', share)] : UNKNOWN);
+}
+
+function memberRow({member, own, tone, text}, best) {
+  const role = member.id === best.leader ? 'leader' : !member.votes ? 'learner'
+    : own?.role.toLowerCase().replace('_', '-') ?? (tone === 'good' ? 'follower' : 'voter');
+  const number = (label, value, note) =>
+    element('td.number', {'data-label': label}, count(value), note && element('small', {}, note));
+  const snapshot = own?.snapshot;
+  return element('tr', {id: `node-${member.id}`},
+    element('td', {}, element('a', {href: member.page}, element('b', {}, `Node ${member.id}`)),
+      element(`span.role.${role}`, {}, role), element('small', {}, member.address)),
+    element(`td.state.${tone}`, {}, text),
+    number('Term', own?.term),
+    number('Applied', own?.applied),
+    number('Lag', own?.leader != null ? Math.max(member.lag ?? 0, own.commit - own.applied) : member.lag),
+    number('Snapshot', snapshot?.index || null,
+      snapshot?.writing ? 'writing' : snapshot?.atMs && `${age(own.nowMs - snapshot.atMs)} ago`),
+    spaceCell('Disk', own?.disk, disk => `${bytes(disk.size - disk.used)} free`),
+    spaceCell('Heap', own?.heap, heap => `${bytes(heap.used)} used`));
+}
+
+function showCharts() {
+  const seconds = cluster.seconds();
+  const times = seconds.map(each => each.second);
+  const series = pick => seconds.map(({points}) => points.length ? pick(points) ?? null : null);
+  const slowest = points => points.map(point => point.stages[chosenStage]).sort((a, b) => b[1] - a[1])[0];
+  showThroughput([times, series(points => points[0].entries),
+    series(points => points.reduce((sum, point) => sum + point.reads, 0))]);
+  showLatency([times, series(points => slowest(points)?.[0]), series(points => slowest(points)?.[1])]);
+  fill($('#stage'), STAGES[chosenStage][1]);
+}
+
+function showStages() {
+  const measured = cluster.states()
+    .flatMap(state => state.stages.filter(stage => (state.role === 'LEADER') !== (stage.name === 'follower_force')))
+    .sort((a, b) => b.p99Ns - a.p99Ns);
+  const decades = ns => Math.log10(Math.max(1, ns / 1000));
+  const place = ns => decades(ns) / Math.max(3, Math.ceil(decades(measured[0].p99Ns)));
+  for (const [name, [label]] of Object.entries(STAGES)) {
+    const stage = measured.find(each => each.name === name);
+    const style = stage && {left: percent(place(stage.p50Ns)), right: percent(1 - place(stage.p99Ns))};
+    $(`#stage-${name}`).setAttribute('aria-pressed', name === chosenStage);
+    fill($(`#stage-${name}`), element('span', {}, label), element('span.range', {}, stage && element('i', {style})),
+      element('span', {}, nanos(stage?.p50Ns)), element('span', {}, nanos(stage?.p99Ns)));
+  }
+}
+
+function showElections(best) {
+  const terms = cluster.terms();
+  const fromMs = terms[0]?.atMs ?? best.nowMs;
+  const share = ms => ms / Math.max(1, best.nowMs - fromMs);
+  const span = (tone, startMs, endMs, title) => element(`span.${tone}`,
+    {title, style: {left: percent(share(startMs - fromMs)), width: percent(share(endMs - startMs))}},
+    share(endMs - startMs) > 0.2 && title);
+  const ids = new Set([...best.members.map(member => member.id), ...terms.map(term => term.leader)]);
+  fill($('#timeline'), [...ids].flatMap(id => [
+    element('small', {}, `Node ${id}`),
+    element('div.lane', {}, terms.filter(term => term.leader === id).flatMap(term => [
+      span('', term.atMs, term.untilMs, `term ${term.term}`),
+      term.nextMs > term.untilMs && span('bad', term.untilMs, term.nextMs, 'no leader')])),
+  ]), element('small.ends', {}, element('span', {}, clock(fromMs)), element('span', {}, 'now')));
+  fill($('#elections'), orElse(terms.map((term, i) => logLine(term.atMs,
+    element('p', {}, `Node ${term.leader} leads term ${term.term}`,
+      i > 0 && term.leaderlessMs > 0 && element('span.muted', {}, `, elected in ${nanos(1e6 * term.leaderlessMs)}`))))
+    .reverse(), 'No leader has been elected yet.'));
+}
+
+function jobRow(job) {
+  const tone = {running: 'good', failed: 'bad'}[job.state] ?? '';
+  const time = job.state !== 'running' ? `${job.state} after ${age(job.ageMs)}`
+    : `running for ${age(job.ageMs)}${job.etaMs > 0 ? `, about ${age(job.etaMs)} left` : ''}`;
+  return element('li', {},
+    element('div', {}, element('b', {}, job.name), element('span.role', {}, job.id), element('small', {}, time)),
+    job.phases.map(phase => element('div', {}, `${phase.name} ${count(phase.done)} of ${count(phase.tasks)}`,
+      element('span.muted', {}, phase.running && ` · ${phase.running} running`,
+        phase.failures && ` · ${phase.failures} failed`),
+      bar(tone, phase.done / phase.tasks, phase.running / phase.tasks))),
+    job.message && element(`p.state.${tone}`, {}, job.message));
+}
+
+function show() {
+  const source = cluster.best();
+  const refusal = source ? null : cluster.refusal();
+  const needsLogin = refusal?.status === 401;
+  $('#login').hidden = !needsLogin;
+  $('main').hidden = needsLogin || !cluster.home.state;
+  $('main').classList.toggle('stale', !source);
+  if (needsLogin) {
+    const wrong = refusal.login != null;
+    showVerdict(wrong ? 'bad' : '', 'Sign in', wrong ? 'Wrong user or password.' : 'Any user of this cluster may look.');
+  } else if (!source) {
+    showVerdict('bad', 'No member answers', refusal?.text ?? 'These are the last figures. The page keeps trying.');
+  } else {
+    const best = source.state;
+    const rows = best.members.map(member => judge(member, best));
+    fill($('#cluster'), `cluster ${best.cluster}`);
+    $('#metrics').href = `${(cluster.home.answers ? cluster.home : source).url}metrics`;
+    showSummary(best, rows);
+    fill($('#members'), rows.map(row => memberRow(row, best)));
+    showCharts();
+    showStages();
+    showElections(best);
+    $('#jobs-section').hidden = !best.jobs;
+    fill($('#jobs'), orElse((best.jobs ?? []).map(jobRow).reverse(), 'No job has been submitted.'));
+    fill($('#events'), orElse(cluster.notes().map(note =>
+      logLine(note.atMs, element('span', {}, `Node ${note.id}`), element('p', {}, note.text))), 'None so far.'));
+  }
+}
+
+for (const [name, [, title]] of Object.entries(STAGES)) {
+  $('#stages').appendChild(element('button', {id: `stage-${name}`, title})).addEventListener('click', () => {
+    chosenStage = name;
+    show();
+  });
+}
+
+let drawing;
+function poll() {
+  if (document.hidden) return;
+  cluster.ask(() => { // answers that come together are drawn once
+    clearTimeout(drawing);
+    drawing = setTimeout(show, 50);
+  });
+}
+
+$('#login').addEventListener('submit', event => {
+  event.preventDefault();
+  const {user, password} = event.target.elements;
+  const utf8 = new TextEncoder().encode(`${user.value}:${password.value}`);
+  cluster.signIn(`Basic ${btoa(String.fromCharCode(...utf8))}`);
+  password.value = '';
+  poll();
+});
+document.addEventListener('visibilitychange', poll);
+setInterval(poll, 1000);
+poll();

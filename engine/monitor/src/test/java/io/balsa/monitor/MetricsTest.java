@@ -1,0 +1,165 @@
+package io.balsa.monitor;
+
+import static io.balsa.monitor.Watched.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.spi.StateMachine;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class MetricsTest {
+    @TempDir
+    private Path dir;
+    private final Gated machine = new Gated();
+
+    /** Has no state, and applies commands while its gate is open. */
+    private static final class Gated implements StateMachine<Long> {
+        volatile boolean open = true;
+
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            Watched.await(() -> open);
+            return index;
+        }
+
+        @Override
+        public Optional<View> freeze() {
+            return Optional.of(out -> out.write(1));
+        }
+
+        @Override
+        public void restore(InputStream state) throws IOException {
+            assertEquals(1, state.read());
+        }
+    }
+
+    @Test
+    void prometheusTextAndMicrometerCountTheSameWorkUnderTheSameNames() {
+        final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        try (Watched one = Watched.alone(dir, machine, true).ready();
+             MicrometerMetrics binder = new MicrometerMetrics(one.monitor())) {
+            binder.bindTo(registry);
+            IntStream.range(0, 20).forEach(i -> one.node().propose(new byte[1], PATIENCE));
+            one.node().propose(new byte[16 << 20], PATIENCE);
+            one.node().awaitReadable(PATIENCE);
+            one.node().takeSnapshot().join();
+            one.monitor().refresh();
+
+            final PrometheusText text = new PrometheusText();
+            one.monitor().collect(text);
+            final Map<String, Double> own = series(text.toString());
+            final Map<String, Double> bound = series(registry.scrape());
+            bound.keySet().removeIf(name -> name.contains("_seconds_max"));
+            assertEquals(own.keySet(), bound.keySet());
+            Map.of("raft_proposals_committed_total", 20, "raft_proposals_rejected_total{reason=\"too_large\"}", 1,
+                "raft_read_duration_seconds_count{consistency=\"linearizable\"}", 1, "raft_proposals_pending", 0,
+                "raft_snapshot_create_duration_seconds_count", 1, "raft_leader_changes_total", 1,
+                "raft_log_segments", 1, "raft_has_leader", 1).forEach((name, value) -> {
+                    assertEquals(value.doubleValue(), own.get(name), name);
+                    assertEquals(value.doubleValue(), bound.get(name), name);
+                });
+            assertTrue(own.get("raft_fsync_duration_seconds_count") >= 20);
+            assertTrue(own.get("raft_propose_duration_seconds_count{stage=\"total\"}") >= 1);
+            own.keySet().stream().filter(name -> name.startsWith("raft_propose_duration"))
+                .forEach(name -> assertEquals(own.get(name), bound.get(name), 1e-6, name));
+        }
+        assertEquals(List.of(), registry.getMeters());
+    }
+
+    private static Map<String, Double> series(String text) {
+        final Pattern bound = Pattern.compile("(?<=le=\")\\d[^\"]*");
+        final Map<String, Double> values = new TreeMap<>();
+        text.lines().filter(line -> !line.startsWith("#")).map(line -> line.split(" ")).forEach(words -> values.put(
+            bound.matcher(words[0]).replaceAll(number -> Double.valueOf(number.group()).toString()),
+            Double.valueOf(words[1])));
+        return values;
+    }
+
+    @Test
+    void flightRecorderGetsElectionsForcesSnapshotsAndSlowApplies() throws IOException {
+        final Path file = dir.resolve("node.jfr");
+        final long slowIndex;
+        try (Recording recording = new Recording()) {
+            recording.enable("io.balsa.Force").withoutThreshold();
+            recording.start();
+            try (Watched one = Watched.alone(dir, machine, true).ready()) {
+                machine.open = false;
+                final CompletableFuture<Outcome<Long>> slow = one.node().proposeAsync(new byte[1]);
+                Watched.await(() -> one.node().status().slowApplies().count() > 0);
+                machine.open = true;
+                slowIndex = ((Outcome.Committed<Long>) slow.join()).index();
+                one.node().takeSnapshot().join();
+            }
+            Watched.alone(dir, machine, false).ready().close();
+            recording.dump(file);
+        }
+
+        final Map<String, List<RecordedEvent>> events = RecordingFile.readAllEvents(file).stream()
+            .sorted(Comparator.comparing(RecordedEvent::getEndTime))
+            .collect(Collectors.groupingBy(event -> event.getEventType().getName()));
+        assertEquals(List.of(1L, 2L), events.get("io.balsa.Election").stream().map(e -> e.getLong("term")).toList());
+        assertEquals(List.of("write", "restore"),
+            events.get("io.balsa.Snapshot").stream().map(e -> e.getString("action")).toList());
+        assertEquals(slowIndex, events.get("io.balsa.SlowApply").getFirst().getLong("index"));
+        assertTrue(events.get("io.balsa.Force").stream().map(RecordedEvent::getDuration).distinct().count() > 2);
+    }
+
+    @Test
+    void aNodeThatReplaysItsLogIsLiveAndNotReadyAndSaysWhy() {
+        try (Watched first = Watched.alone(dir, machine, true).ready()) {
+            first.node().propose(new byte[1], PATIENCE);
+        }
+        machine.open = false;
+        final Watched again = Watched.alone(dir, machine, false);
+        try (again) {
+            Watched.await(() -> {
+                again.monitor().refresh();
+                assertFalse(again.monitor().health().ready());
+                return Diagnosis.ofSelf(again.monitor().sample()).toString().contains("state machine is behind");
+            });
+            assertEquals(Health.notReady("catching up"), again.monitor().health());
+            machine.open = true;
+            again.ready();
+        }
+        Watched.await(() -> !again.monitor().health().live());
+    }
+
+    @Test
+    void metricsOfAServiceAreGroupedEscapedAndChecked() {
+        final PrometheusText text = new PrometheusText();
+        text.gauge("a", "Two\nlines.", 1e10, "path", "\"\\\n");
+        text.counter("b_total", "B.", 0.25);
+        text.gauge("a", "Two\nlines.", Double.NaN, "path", "");
+
+        assertEquals(List.of("# HELP a Two\\nlines.", "# TYPE a gauge", "a{path=\"\\\"\\\\\\n\"} 10000000000",
+            "a{path=\"\"} NaN", "# HELP b_total B.", "# TYPE b_total counter", "b_total 0.25"),
+            text.toString().lines().toList());
+        assertThrows(IllegalArgumentException.class, () -> text.gauge("a.b", "", 1));
+        assertThrows(IllegalArgumentException.class, () -> text.gauge("a", "", 1, "path"));
+    }
+}

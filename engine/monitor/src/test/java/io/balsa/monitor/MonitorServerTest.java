@@ -1,0 +1,133 @@
+package io.balsa.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(120)
+class MonitorServerTest {
+    private static final String LOCAL = "Host: localhost";
+
+    @TempDir
+    private static Path dir;
+    private static Watched one;
+
+    @BeforeAll
+    @Timeout(120)
+    static void start() {
+        one = Watched.alone(dir, (index, term, command, offset, length) -> index, true).ready();
+    }
+
+    @AfterAll
+    static void stop() {
+        one.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET /metrics, 10.42.0.7:8400, 200", "GET /, [::1]:1, 200", "HEAD /state, kv.example, 200",
+        "GET /uplot.js, localhost, 200", "GET /metrics, other.example, 421", "GET /, 127.0.0.1.example, 421",
+        "GET /state, '', 421", "GET /ready, other.example, 200", "GET /live, 10.42.0.7:8400, 200",
+        "POST /metrics, localhost, 405", "GET /../Routes.class, localhost, 404", "GET /state?after=x, localhost, 200"})
+    void methodPathAndHostDecideTheStatus(String request, String host, int status) throws IOException {
+        assertEquals(status, status(one.http(), request, "Host: " + host));
+    }
+
+    @Test
+    void onlyPagesOfMembersMayReadFromAnotherOrigin() throws IOException {
+        final int port = URI.create(one.http().url()).getPort();
+        for (final String origin : List.of("http://localhost:" + port, "http://localhost:1",
+            "http://other.example:" + port, "http://10.42.0.7:" + port, "null")) {
+            assertEquals(origin.equals("http://localhost:" + port),
+                Watched.ask(one.http(), "GET /state", LOCAL, "Origin: " + origin).contains("allow-origin"), origin);
+        }
+    }
+
+    @Test
+    void beyondLoopbackMembersAreExpectedAtTheirHosts() {
+        final Membership.Member member = new Membership.Member(1, true, false, false, 0, "balsa-1.balsa:9000");
+        final Addresses addresses = new Addresses(HttpSettings.onPort(8400), "https", 8400, false);
+
+        assertEquals(Optional.of("https://balsa-1.balsa:8400/"), addresses.pageOf(member));
+        assertTrue(addresses.acceptsHost("balsa-1.balsa:8400", List.of(member)));
+        assertTrue(addresses.acceptsOrigin("https://balsa-1.balsa:8400", List.of(member)));
+        assertFalse(addresses.acceptsOrigin("http://balsa-1.balsa:8400", List.of(member)));
+    }
+
+    @Test
+    void probesAnswerBeforeTheNodeRunsAndWithoutALogin() throws IOException {
+        try (MonitorServer http = MonitorServer.open(HttpSettings.onPort(0))) {
+            assertEquals(200, status(http, "GET /live", LOCAL));
+            assertEquals(503, status(http, "GET /ready", LOCAL));
+
+            http.serve(one.monitor(), client -> client.login().equals(Optional.of(new Access.Login("a", "b:c")))
+                ? Access.Verdict.ALLOWED : Access.Verdict.NEEDS_LOGIN);
+            assertEquals(200, status(http, "GET /ready", LOCAL));
+            for (final String request : List.of("GET /metrics", "GET /state")) {
+                assertEquals(401, status(http, request, LOCAL));
+                assertEquals(401, status(http, request, LOCAL, "Authorization: Basic ???"));
+                assertEquals(200, status(http, request, LOCAL, "Authorization: basic YTpiOmM="));
+            }
+        }
+    }
+
+    @Test
+    void stalledRequestsMakeWayForAProbe() throws Exception {
+        final Semaphore stalled = new Semaphore(0);
+        final List<Socket> clients = new ArrayList<>();
+        try (MonitorServer http = MonitorServer.open(HttpSettings.onPort(0)).serve(one.monitor(), client -> {
+            stalled.release();
+            return new LinkedBlockingQueue<Access.Verdict>().take();
+        })) {
+            while (clients.size() < Exchanges.MOST) {
+                clients.add(Watched.connect(http));
+                clients.getLast().getOutputStream()
+                    .write(("GET /metrics HTTP/1.1\r\n" + LOCAL + "\r\n\r\n").getBytes(UTF_8));
+                stalled.acquire();
+            }
+
+            assertEquals(200, status(http, "GET /live", LOCAL));
+            assertEquals(-1, clients.getFirst().getInputStream().read());
+        } finally {
+            CloseHelper.closeAll(clients);
+        }
+    }
+
+    @Test
+    void aTakenPortAndWrongSettingsAreRefused() {
+        final HttpSettings taken = HttpSettings.onPort(URI.create(one.http().url()).getPort());
+        assertTrue(assertThrows(RaftException.class, () -> MonitorServer.open(taken)).getMessage()
+            .startsWith("cannot serve HTTP on 127.0.0.1:" + taken.port()));
+        assertThrows(IllegalArgumentException.class, () -> HttpSettings.onPort(65_536));
+        assertThrows(IllegalArgumentException.class, () -> new HttpSettings("::1", 1, Set.of("a:1"), Map.of()));
+        assertThrows(IllegalArgumentException.class, () -> new HttpSettings("::1", 1, Set.of(), Map.of(0, "a")));
+    }
+
+    private static int status(MonitorServer http, String request, String... headers) throws IOException {
+        return Integer.parseInt(Watched.ask(http, request, headers).split(" ")[1]);
+    }
+}

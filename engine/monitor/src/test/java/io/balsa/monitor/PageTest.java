@@ -1,0 +1,129 @@
+package io.balsa.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.Browser;
+import io.balsa.raft.testkit.FreePorts;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the page in Chromium. Screenshots are left in {@code target/screenshots}. */
+@Timeout(300)
+class PageTest {
+    private static final StateMachine<Long> MACHINE = (index, term, command, offset, length) -> index;
+
+    @TempDir
+    private static Path scratch;
+    private static Browser browser;
+    @TempDir
+    private Path dir;
+    private final List<Watched> nodes = new ArrayList<>();
+
+    @BeforeAll
+    static void startBrowser() throws IOException {
+        browser = Browser.start(scratch);
+    }
+
+    @AfterAll
+    static void closeBrowser() {
+        CloseHelper.close(browser);
+    }
+
+    @AfterEach
+    void closeNodes() {
+        browser.open(URI.create("about:blank"));
+        CloseHelper.closeAll(nodes);
+        assertEquals(List.of(), browser.errors().stream()
+            .filter(error -> !error.matches(".*\"source\":\"network\".*/state\\?.*")).toList());
+        assertEquals(List.of(), browser.requests().stream()
+            .filter(url -> !url.startsWith("http://127.0.0.1:") && !url.startsWith("data:")).toList());
+    }
+
+    @Test
+    void oneLoginShowsAllMembersAndThePageOutlivesTheLeaderThatServedIt() throws IOException {
+        final int port = FreePorts.neighbours(9);
+        IntStream.range(0, 3).forEach(id -> nodes.add(Watched.start(id, 3, port, dir, MACHINE, true)));
+        nodes.forEach(each -> each.http().serve(each.monitor(),
+            client -> client.login().equals(Optional.of(new Access.Login("ops", "señal")))
+                ? Access.Verdict.ALLOWED : Access.Verdict.NEEDS_LOGIN));
+        final Watched leader = nodes.getFirst();
+        Watched.await(() -> {
+            nodes.forEach(each -> each.node().handOver(OptionalInt.of(0), Watched.PATIENCE));
+            return leader.node().propose(new byte[1], Watched.PATIENCE) instanceof Outcome.Committed;
+        });
+        browser.resize(1200, 900);
+        browser.open(URI.create(leader.http().url()));
+        await("#verdict", "Sign in");
+        signIn("wrong");
+        await("#detail", "Wrong user or password");
+        browser.screenshot(Path.of("target/screenshots/login.png"));
+        signIn("señal");
+        await("#detail", "All 3 members are in step");
+        await("#node-2", "iB free");
+        await("#stage-follower_force", "\\d .?s");
+        browser.click("#stage-commit");
+        await("#stage", "to a majority");
+
+        nodes.removeFirst().close();
+        await("#verdict", "Node [12] leads");
+        await("#node-0", "not answer the leader");
+        await("#elections", "Node [12] leads[^]*Node 0 leads");
+        assertTrue(Integer.parseInt(browser.evaluate("document.querySelectorAll('.lane:has(span)').length")) >= 2);
+
+        nodes.removeFirst().close();
+        await("#verdict", "No leader");
+        browser.screenshot(Path.of("target/screenshots/no-leader.png"));
+        nodes.removeFirst().close();
+        await("#verdict", "No member answers");
+    }
+
+    @Test
+    void jobsFitAPhoneInTheDarkAndTheirNamesStayText() throws IOException {
+        nodes.add(Watched.alone(dir, MACHINE, true));
+        final List<JobProgress.Phase> phases =
+            List.of(new JobProgress.Phase("Map", 40, 10, 4, 1), new JobProgress.Phase("Reduce", 8, 0, 0, 0));
+        try (Monitor monitor = Monitor.of(nodes.getFirst().node()).jobs(() -> List.of(
+            new JobProgress("1", "grep", "failed", "cannot read /" + "x".repeat(90), 3_000, 0, phases),
+            new JobProgress("2", "<i>count</i>", "running", "", 20_000, 60_000, phases))).start()) {
+            browser.resize(360, 900);
+            browser.open(URI.create(nodes.getFirst().http().serve(monitor, Access.OPEN).url()));
+            await("#jobs", "<i>count<.i>[^]*about 60 s left[^]*Map 10 of 40 · 4 running");
+
+            browser.await("document.documentElement.scrollWidth <= innerWidth");
+            final String background = "getComputedStyle(document.documentElement).backgroundColor";
+            browser.setDark(false);
+            final String light = browser.evaluate(background);
+            browser.setDark(true);
+            assertNotEquals(light, browser.evaluate(background));
+            browser.screenshot(Path.of("target/screenshots/jobs.png"));
+        }
+    }
+
+    private static void signIn(String password) {
+        browser.type("[name=user]", "ops");
+        browser.type("[name=password]", password);
+        browser.click("#login button");
+    }
+
+    private static void await(String selector, String pattern) {
+        browser.await("/" + pattern + "/.test(document.querySelector('" + selector + "')?.innerText)");
+    }
+}
