@@ -24,6 +24,7 @@ import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Sessions;
 import io.balsa.mmap.MmapConfig;
+import io.balsa.monitor.HttpSettings;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
@@ -78,6 +79,7 @@ public final class KvNode implements AutoCloseable {
      * @param clusterKey        seals the messages between the nodes; if absent, every host that reaches the peers' port
      *                          is trusted
      * @param tls               with which clients are served; if absent, they speak plain TCP
+     * @param http              where to serve the status page, metrics and probes; if absent, nowhere
      */
     public record Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
                           int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap,
@@ -85,7 +87,7 @@ public final class KvNode implements AutoCloseable {
                           Duration requestDeadline, int maxConnections, Optional<Path> aeronDirectory,
                           DiskUse disk, boolean rebuild, OptionalLong clusterId,
                           Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
-                          Optional<ClusterKey> clusterKey, Optional<NodeTls> tls) {
+                          Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http) {
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
             require(respPort >= 0 && respPort <= 0xFFFF, "respPort: 0 to 65535, not " + respPort);
@@ -109,7 +111,7 @@ public final class KvNode implements AutoCloseable {
                        OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery) {
             this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
                 electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
-                clusterId, durability, unsafeRecovery, false, Optional.empty(), Optional.empty());
+                clusterId, durability, unsafeRecovery, false, Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /**
@@ -216,17 +218,19 @@ public final class KvNode implements AutoCloseable {
 
     private final RaftNode<KvReply> raft;
     private final RespServer server;
+    private final NodeHttp http;
     private final HostPort respAddress;
     private final String raftAddress;
     private final List<String> notices;
     private final Duration handOverPatience;
 
-    private KvNode(RaftNode<KvReply> raft, RespServer server, HostPort respAddress, String raftAddress,
+    private KvNode(RaftNode<KvReply> raft, RespServer server, NodeHttp http, HostPort respAddress, String raftAddress,
                    List<String> notices, Duration handOverPatience) {
         this.raftAddress = raftAddress;
         this.handOverPatience = handOverPatience;
         this.raft = raft;
         this.server = server;
+        this.http = http;
         this.respAddress = respAddress;
         this.notices = List.copyOf(notices);
     }
@@ -240,6 +244,16 @@ public final class KvNode implements AutoCloseable {
      */
     public static KvNode start(Options options) {
         final Protection protection = NodeParts.protection(options);
+        final NodeHttp http = new NodeHttp(options, protection);
+        try {
+            return start(options, protection, http);
+        } catch (RuntimeException | Error e) {
+            http.close();
+            throw e;
+        }
+    }
+
+    private static KvNode start(Options options, Protection protection, NodeHttp http) {
         final ServerSocket clients = RespServer.bind(new HostPort(options.respHost(), options.respPort()));
         try {
             final KvStateMachine machine = new KvStateMachine(Sessions.Bounds.DEFAULT,
@@ -256,7 +270,8 @@ public final class KvNode implements AutoCloseable {
                     final RespServer server = RespServer.start(clients, replica, machine,
                         NodeParts.settings(options), protection.withUsersIndex(usersIndex));
                     ExposedPort.warnWhenKnown(options, server.confirmedUsers());
-                    return new KvNode(raft, server, advertised, raftAddress, notices,
+                    http.serve(raft, server, options.dir());
+                    return new KvNode(raft, server, http, advertised, raftAddress, notices,
                         options.electionTimeout().multipliedBy(HAND_OVER_TIMEOUTS));
                 } catch (RuntimeException | Error e) {
                     raft.close(); // and with it storage and transport
@@ -277,6 +292,11 @@ public final class KvNode implements AutoCloseable {
     /** Where its peers are told to find this node. */
     public String raftAddress() {
         return raftAddress;
+    }
+
+    /** Returns the address of the status page, if the node serves HTTP. */
+    public Optional<String> pageUrl() {
+        return http.url();
     }
 
     /** What an operator should know of this start, a line each. */
@@ -308,5 +328,6 @@ public final class KvNode implements AutoCloseable {
         }
         server.close();
         raft.close();
+        http.close();
     }
 }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.server.RespServer;
+import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.Durability;
 
@@ -38,6 +39,7 @@ public final class OptionsBuilder {
     private boolean joining;
     private Optional<ClusterKey> clusterKey = Optional.empty();
     private Optional<NodeTls> tls = Optional.empty();
+    private Optional<HttpSettings> http = Optional.empty();
 
     /** Begins with the defaults. */
     OptionsBuilder(int id, Map<Integer, String> members, int respPort, Path dir) {
@@ -75,6 +77,7 @@ public final class OptionsBuilder {
         joining = options.joining();
         clusterKey = options.clusterKey();
         tls = options.tls();
+        http = options.http();
     }
 
     /**
@@ -85,7 +88,7 @@ public final class OptionsBuilder {
     public KvNode.Options build() {
         return new KvNode.Options(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap,
             clusterName, electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk,
-            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls);
+            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http);
     }
 
     public OptionsBuilder id(int id) {
@@ -203,6 +206,12 @@ public final class OptionsBuilder {
 
     public OptionsBuilder tls(NodeTls tls) {
         this.tls = Optional.of(tls);
+        return this;
+    }
+
+    /** Serves the status page, metrics and probes, with the TLS files and the users of the RESP port. */
+    public OptionsBuilder http(HttpSettings http) {
+        this.http = Optional.of(http);
         return this;
     }
 }

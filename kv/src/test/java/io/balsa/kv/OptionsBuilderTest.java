@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.KvNode.DiskUse;
 import io.balsa.kv.KvNode.Options;
+import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.spi.Durability;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,7 @@ class OptionsBuilderTest {
         Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(1), 8, Optional.of(Path.of("buffers")),
         new DiskUse(1 << 20, 0, 16 << 20, Duration.ofSeconds(1)), true, OptionalLong.of(42),
         Optional.of(Durability.MEMORY_QUORUM), true).toBuilder().clusterKey(ClusterKey.generate())
+        .http(HttpSettings.onPort(8400))
         .tls(new NodeTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem"), true)).build();
     /** Options that do not fit the others that differ. */
     private static final Set<String> ALONE = Set.of("bootstrap", "joining");

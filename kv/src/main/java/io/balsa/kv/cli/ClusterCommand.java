@@ -59,6 +59,9 @@ final class ClusterCommand implements Callable<Integer> {
     @Mixin
     private NodeTlsOptions tls;
 
+    @Mixin
+    private ClusterPages pages;
+
     private final CountDownLatch stopping = new CountDownLatch(1);
 
     @Override
@@ -73,6 +76,7 @@ final class ClusterCommand implements Callable<Integer> {
         layout.requireSameSize();
         layout.requireMajorityWithData();
         layout.requireFreePorts();
+        pages.choose(layout);
         layout.createDirectories();
 
         final List<NodeProcess> processes = start(layout);
@@ -122,6 +126,7 @@ final class ClusterCommand implements Callable<Integer> {
         arguments.addAll(durability.asArguments());
         arguments.addAll(clusterKey.asArguments());
         arguments.addAll(tls.asArguments());
+        arguments.addAll(pages.asArguments(node));
         return arguments;
     }
 
@@ -136,6 +141,7 @@ final class ClusterCommand implements Callable<Integer> {
         while (processes.stream().filter(NodeProcess::isAlive).count() > processes.size() / 2) {
             final Optional<ClusterProbe.Leader> leader = probe.askForLeader();
             if (leader.isPresent()) {
+                pages.announce(Math.toIntExact(leader.get().id()), tls.files().isPresent());
                 System.out.println("ready leader=" + leader.get().id() + " term=" + leader.get().term());
                 System.out.flush();
                 return true;

@@ -20,6 +20,7 @@ import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.OptionsBuilder;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.Change;
 import io.balsa.raft.spi.LogCorruptException;
@@ -144,6 +145,12 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin
     private NodeTlsOptions tls;
 
+    @Mixin
+    private HttpOptions http;
+
+    @Option(names = ClusterPages.OPTIONAL, hidden = true)
+    private boolean httpIsOptional;
+
     /** The cluster to be asked for admission, if this node has never been a member that votes. */
     private Optional<KvGroup> admission = Optional.empty();
 
@@ -183,6 +190,7 @@ final class NodeCommand implements Callable<Integer> {
                 + options.raftBind().orElse(node.raftAddress()) + ", data in " + options.dir() + ", election timeout "
                 + options.electionTimeout().toMillis() + " ms, heartbeat " + options.heartbeatInterval().toMillis()
                 + " ms, heap at most " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB");
+            node.pageUrl().ifPresent(url -> Messages.info("node " + id + " serves its page and metrics at " + url));
             return node;
         } catch (final IllegalArgumentException e) {
             throw new UsageException(e.getMessage());
@@ -252,6 +260,8 @@ final class NodeCommand implements Callable<Integer> {
         final OptionsBuilder builder = Options.builder(id, places, respPort, dir.toAbsolutePath().normalize());
         clusterKey.load().ifPresent(builder::clusterKey);
         tls.files().ifPresent(builder::tls);
+        http.settings().filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))
+            .ifPresent(builder::http);
         final Options defaults = builder.build();
         Options options = defaults
             .withBootstrap(bootstrap)

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
@@ -21,6 +22,8 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
+import io.balsa.monitor.Access;
+import io.balsa.monitor.MetricSink;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.GuardedLogger;
@@ -169,6 +172,16 @@ public final class RespServer implements AutoCloseable {
         if (!closed) {
             confirmedUsers.complete(shared.machine.users());
         }
+    }
+
+    /** Returns the check by which the HTTP port admits this store's users. */
+    public Access httpAccess() {
+        return new HttpAccess(shared);
+    }
+
+    /** Returns the source of the store's metrics. */
+    public Consumer<MetricSink> metrics() {
+        return new StoreMetrics(shared, open);
     }
 
     public int port() {

@@ -1,0 +1,91 @@
+# Alert rules for Prometheus. They take the label job for the cluster: scrape each cluster as a job of its own.
+groups:
+  - name: balsa
+    rules:
+      - alert: BalsaMembersDown
+        expr: max by (job, peer) (raft_peer_connected) == 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.peer }} of {{ $labels.job }} does not answer its leader. Start or replace it."
+      - alert: BalsaInsufficientMembers
+        expr: >-
+          sum by (job) (raft_live * (1 - raft_is_learner)) <= max by (job) (raft_voters) / 2
+          or (max by (job) (up) == 0 and max by (job) (max_over_time(raft_voters[1d])))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Fewer than a majority of the voters of {{ $labels.job }} are up. Start the others."
+      - alert: BalsaNoLeader
+        expr: raft_has_leader == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no leader. Check the other members and the network."
+      - alert: BalsaHighNumberOfLeaderChanges
+        expr: max by (job) (increase(raft_leader_changes_total[15m])) >= 4
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} keeps changing its leader. Check disks, pauses and the network."
+      - alert: BalsaMemberCommunicationSlow
+        expr: histogram_quantile(0.99, rate(raft_peer_rtt_seconds_bucket[5m])) > 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.peer }} answers its leader slowly. Check its disk and the network."
+      - alert: BalsaHighFailedProposals
+        expr: >-
+          sum without (reason) (rate(raft_proposals_rejected_total{reason!="not_leader"}[5m]))
+          + rate(raft_proposals_indeterminate_total[5m]) > 5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses commands or cannot tell their outcome. Check load and disk."
+      - alert: BalsaHighFsyncDuration
+        expr: histogram_quantile(0.99, rate(raft_fsync_duration_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Forces on {{ $labels.instance }} take over 0.5 s. Give the node a disk of its own."
+      - alert: BalsaLowSpace
+        expr: raft_disk_free_bytes / raft_disk_size_bytes < 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has less than a tenth of its disk left. Free or add space."
+      - alert: BalsaDiskFull
+        expr: raft_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The log of {{ $labels.instance }} takes no entries. Free or add space."
+      - alert: BalsaLagGrowing
+        expr: raft_peer_lag_entries > 10000 and deriv(raft_peer_lag_entries[5m]) > 0 and raft_peer_connected == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.peer }} falls further behind. The page of the leader says why."
+      - alert: BalsaStateDivergence
+        expr: max_over_time(raft_state_diverged[1h]) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has seen state hashes differ. Its log names the member to rebuild."
+      - alert: BalsaSnapshotFailing
+        expr: raft_snapshot_failing == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write snapshots. Its log says why."
+      - alert: BalsaSnapshotTooOld
+        expr: raft_log_bytes > 4 * 2^30 and time() - raft_snapshot_timestamp_seconds > 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has over 4 GiB of log and no snapshot for a day. Take one."
+      - alert: BalsaStateNearLimit
+        expr: kv_state_bytes / kv_state_limit_bytes > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse new data. Delete keys or raise the heap."

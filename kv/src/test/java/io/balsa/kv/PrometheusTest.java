@@ -1,0 +1,143 @@
+package io.balsa.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import io.balsa.monitor.HttpSettings;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the shipped alert rules and dashboard through the real {@code promtool} and Prometheus. */
+@Timeout(300)
+class PrometheusTest {
+    private static final Path SHIPPED = Path.of("deploy/monitoring").toAbsolutePath();
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @TempDir
+    private Path dir;
+    private final int port = FreePorts.neighbours(5);
+
+    @BeforeAll
+    static void needsPrometheus() {
+        if (!Stream.of("prometheus", "promtool").allMatch(program -> Stream
+            .of(System.getenv("PATH").split(":")).anyMatch(folder -> Files.isExecutable(Path.of(folder, program))))) {
+            final String why = "PrometheusTest did not run: install prometheus and promtool";
+            System.err.println(why);
+            Assumptions.abort(why);
+        }
+    }
+
+    @Test
+    void eachAlertFiresForItsFaultAlone() throws Exception {
+        final Path cases = Path.of("src/test/resources/monitoring/alerts-test.yml");
+        promtool("", "check", "rules", SHIPPED.resolve("alerts.yml").toString());
+        promtool("", "test", "rules", cases.toString());
+        assertEquals(matches(SHIPPED.resolve("alerts.yml"), "Balsa\\w+"), matches(cases, "Balsa\\w+"));
+    }
+
+    @Test
+    void eachQueryOfTheDashboardAndEachMetricOfTheAlertsHasData() throws Exception {
+        final Set<String> queries = matches(SHIPPED.resolve("alerts.yml"), "\\b(raft|kv)_\\w+");
+        for (final JsonElement panel : JsonParser.parseString(Files.readString(SHIPPED.resolve("dashboard.json")))
+            .getAsJsonObject().getAsJsonArray("panels")) {
+            panel.getAsJsonObject().getAsJsonArray("targets").forEach(target -> queries.add(target.getAsJsonObject()
+                .get("expr").getAsString().replace("$job", "balsa").replace("$__rate_interval", "1m")));
+        }
+        try (KvNode first = start(0); KvNode second = start(1); HttpClient http = HttpClient.newHttpClient();
+             KvClient client = KvClient.connect(List.of(first.respAddress(), second.respAddress()), PATIENCE)) {
+            final List<URI> pages = Stream.of(first, second).map(node -> URI.create(node.pageUrl().get())).toList();
+            final Process prometheus = scrape(pages);
+            try {
+                final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+                for (final String query : queries) {
+                    while (!Files.readString(dir.resolve("log")).contains("Server is ready") || !hasData(http, query)) {
+                        assertTrue(System.nanoTime() - deadlineNs < 0, "no data for " + query);
+                        assertFalse(prometheus.waitFor(100, TimeUnit.MILLISECONDS),
+                            Files.readString(dir.resolve("log")));
+                        client.increment(new byte[1], 1);
+                        client.get(new byte[1]);
+                    }
+                }
+            } finally {
+                prometheus.destroyForcibly().waitFor();
+            }
+            for (final URI page : pages) {
+                promtool(get(http, page.resolve("metrics")), "check", "metrics");
+            }
+        }
+    }
+
+    private KvNode start(int id) {
+        return KvNode.start(KvNode.Options
+            .builder(id, Map.of(0, "127.0.0.1:" + port, 1, "127.0.0.1:" + (port + 2)), 0, dir.resolve("node-" + id))
+            .bootstrap(true).http(HttpSettings.onPort(0)).build());
+    }
+
+    private Process scrape(List<URI> pages) throws IOException {
+        final Path config = Files.writeString(dir.resolve("prometheus.yml"), """
+            global: {scrape_interval: 1s}
+            rule_files: ['%s']
+            scrape_configs: [{job_name: balsa, static_configs: [{targets: ['%s', '%s']}]}]
+            """.formatted(SHIPPED.resolve("alerts.yml"), pages.get(0).getAuthority(), pages.get(1).getAuthority()));
+        return new ProcessBuilder("prometheus", "--config.file=" + config, "--storage.tsdb.path=" + dir.resolve("tsdb"),
+            "--web.listen-address=127.0.0.1:" + (port + 4))
+            .redirectErrorStream(true).redirectOutput(dir.resolve("log").toFile()).start();
+    }
+
+    private boolean hasData(HttpClient http, String query) throws Exception {
+        final URI uri =
+            URI.create("http://127.0.0.1:" + (port + 4) + "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8));
+        return JsonParser.parseString(get(http, uri)).getAsJsonObject().getAsJsonObject("data").getAsJsonArray("result")
+            .asList().stream().map(series -> series.getAsJsonObject().getAsJsonArray("value").get(1).getAsString())
+            .anyMatch(value -> Character.isDigit(value.charAt(0)));
+    }
+
+    private static String get(HttpClient http, URI uri) throws Exception {
+        final HttpResponse<String> response =
+            http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        assertEquals(200, response.statusCode(), uri + ": " + response.body());
+        return response.body();
+    }
+
+    private static void promtool(String input, String... arguments) throws Exception {
+        final Process process = new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(arguments)).toList())
+            .redirectErrorStream(true).start();
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(input.getBytes(UTF_8));
+        }
+        final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, process.waitFor(), output);
+    }
+
+    private static Set<String> matches(Path file, String pattern) throws IOException {
+        return Pattern.compile(pattern).matcher(Files.readString(file)).results().map(found -> found.group())
+            .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,138 @@
+# For promtool: each case is healthy for ten minutes, and then raises exactly one alert.
+rule_files: [../../../../deploy/monitoring/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_connected{peer="2"}', values: 1x9 0x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaMembersDown"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_live{instance="a"}', values: 1x50}
+      - {series: 'raft_live{instance="b"}', values: 1x9 stale}
+      - {series: 'raft_is_learner{instance="a"}', values: 0x50}
+      - {series: 'raft_is_learner{instance="b"}', values: 0x9 stale}
+      - {series: 'raft_voters', values: 3x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaInsufficientMembers"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_has_leader', values: 1x9 0x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaNoLeader"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_leader_changes_total', values: 1x9 1+1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaHighNumberOfLeaderChanges"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_rtt_seconds_bucket{peer="2",le="0.01"}', values: 0+60x9 540x40}
+      - {series: 'raft_peer_rtt_seconds_bucket{peer="2",le="1"}', values: 0+60x50}
+      - {series: 'raft_peer_rtt_seconds_bucket{peer="2",le="+Inf"}', values: 0+60x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaMemberCommunicationSlow"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_proposals_rejected_total{reason="not_leader"}', values: 0+600x50}
+      - {series: 'raft_proposals_rejected_total{reason="overloaded"}', values: 0x9 0+600x40}
+      - {series: 'raft_proposals_indeterminate_total', values: 0x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaHighFailedProposals"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_fsync_duration_seconds_bucket{le="0.01"}', values: 0+60x9 540x40}
+      - {series: 'raft_fsync_duration_seconds_bucket{le="1"}', values: 0+60x50}
+      - {series: 'raft_fsync_duration_seconds_bucket{le="+Inf"}', values: 0+60x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaHighFsyncDuration"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_disk_free_bytes', values: 50x9 5x40}
+      - {series: 'raft_disk_size_bytes', values: 100x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaLowSpace"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_disk_full', values: 0x9 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaDiskFull"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_lag_entries{peer="2"}', values: 20000x9 20000+1000x40}
+      - {series: 'raft_peer_connected{peer="2"}', values: 1x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaLagGrowing"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_state_diverged', values: 0x9 1 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaStateDivergence"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_snapshot_failing', values: 0x9 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaSnapshotFailing"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_log_bytes', values: 1000x9 5000000000x40}
+      - {series: 'raft_snapshot_timestamp_seconds', values: -90000x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaSnapshotTooOld"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'kv_state_bytes', values: 50x9 95x40}
+      - {series: 'kv_state_limit_bytes', values: 100x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaStateNearLimit"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'up', values: 1x9 0x40}
+      - {series: 'raft_voters', values: 3x9 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaInsufficientMembers"}', value: 1}]
