@@ -33,6 +33,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <!-- unpack input: zstd, bzip2 and xz -->

@@ -8,6 +8,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
+import io.balsa.monitor.Access;
+import io.balsa.monitor.MonitorServer;
+import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,12 +50,29 @@ final class CoordinatorCommand implements Callable<Integer> {
     @Mixin
     private KeyOptions key;
 
+    @Mixin
+    private HttpOptions http;
+
     @Override
     public Integer call() throws InterruptedException {
+        final Optional<MonitorServer> server = http.settings().map(settings -> MonitorServer.open(settings));
+        try {
+            return run(server);
+        } finally {
+            server.ifPresent(open -> open.close());
+        }
+    }
+
+    private int run(Optional<MonitorServer> server) throws InterruptedException {
         final CoordinatorNode node = CoordinatorNode.start(new CoordinatorNode.Options(id, members, listen,
             dir.toAbsolutePath().normalize(), bootstrap, lab, lease, key.load()));
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-coordinator"));
         Main.say("coordinator " + id + " is asked at " + node.address() + ", data in " + dir);
+        server.ifPresent(open -> {
+            open.serve(node.monitor().directory(dir.toAbsolutePath().normalize()).start(), Access.OPEN);
+            Main.say("coordinator " + id + " serves its page and metrics at " + open.url()
+                + (open.isExposed() ? "; every host that reaches the port sees the names and errors of jobs" : ""));
+        });
         while (!(lab && node.isOver())) {
             final Optional<String> failure = node.failure();
             if (failure.isPresent()) {

@@ -26,6 +26,7 @@ import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
+import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
@@ -186,6 +187,11 @@ public final class Coordinator implements Coordination, AutoCloseable {
      */
     boolean isOver() {
         return over;
+    }
+
+    /** Returns the jobs as this replica knows them, whether or not it leads. It does not count as being asked. */
+    List<JobStatus> jobs() {
+        return ((Answer.Seen) status.look(0, replica.jobs(), clock.nanoTime())).jobs();
     }
 
     /** Why it has stopped by itself, one line; empty while it works. */

@@ -16,6 +16,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.KeyReport;
+import io.balsa.monitor.Monitor;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.RaftException;
@@ -116,6 +117,12 @@ public final class CoordinatorNode implements AutoCloseable {
     /** Where workers and clients ask this one. */
     public String address() {
         return link.address().toString();
+    }
+
+    /** Describes a monitor of this coordinator and its jobs. */
+    public Monitor.Builder monitor() {
+        final JobFigures jobs = new JobFigures(coordinator::jobs);
+        return Monitor.of(raft).jobs(jobs::progress).metrics(jobs::collect);
     }
 
     /** Whether there was a job, all have ended as far as this one knows, and nobody asks it about them any more. */

@@ -1,12 +1,16 @@
 package io.balsa.mapreduce.coordinator;
 
 import static io.balsa.mapreduce.coordinator.Play.JOB;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +29,10 @@ import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.monitor.Access;
+import io.balsa.monitor.HttpSettings;
+import io.balsa.monitor.Monitor;
+import io.balsa.monitor.MonitorServer;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -54,6 +62,24 @@ final class CoordinatorNodeTest {
             assertThrows(TimeoutException.class, () -> look.get(2, TimeUnit.SECONDS));
             applies.countDown();
             assertEquals(3, assertInstanceOf(Answer.Seen.class, look.join()).jobs().get(0).map().tasks());
+        }
+    }
+
+    @Test
+    void aJobShowsOnThePageAndInTheMetrics() throws Exception {
+        try (CoordinatorNode node = start(true, machine -> machine); RemoteCoordination remote = connect(node);
+             Monitor monitor = node.monitor().start();
+             MonitorServer http = MonitorServer.open(HttpSettings.onPort(0)).serve(monitor, Access.OPEN)) {
+            assertEquals(Answer.Heard.ACCEPTED, remote.ask(Play.submit(JOB, 3, 1, Play.RENEWED)).join());
+
+            assertTrue(get(http.url() + "metrics").contains("mapreduce_tasks{phase=\"map\",state=\"waiting\"} 3\n"));
+            assertTrue(get(http.url() + "state").contains("{\"name\":\"Map\",\"tasks\":3,\"done\":0,"));
+        }
+    }
+
+    private static String get(String url) throws IOException {
+        try (InputStream body = URI.create(url).toURL().openStream()) {
+            return new String(body.readAllBytes(), UTF_8);
         }
     }
 
