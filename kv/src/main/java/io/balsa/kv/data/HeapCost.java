@@ -14,6 +14,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 public record HeapCost(int nodeBytes, long regionBytes) {
     /** Header and length of an array, as of most objects: less with the newest JVMs' options. */
     private static final int ARRAY_HEADER_BYTES = 16;
+    private static final int OBJECT_HEADER_BYTES = 12;
     private static final int ALIGNMENT = 8;
     /** A header, two numbers and four references. */
     private static final int NODE_BYTES = 40;
@@ -47,6 +48,16 @@ public record HeapCost(int nodeBytes, long regionBytes) {
         final long bytes = (long) ARRAY_HEADER_BYTES + length + ALIGNMENT - 1 & -ALIGNMENT;
         return regionBytes == 0 || bytes <= regionBytes / 2 ? bytes
             : (bytes + regionBytes - 1) / regionBytes * regionBytes;
+    }
+
+    /** Returns what an object takes that has so many references, and numbers of so many bytes. */
+    public long object(int references, int numberBytes) {
+        final long referenceBytes = nodeBytes == NODE_BYTES ? Integer.BYTES : Long.BYTES;
+        return (OBJECT_HEADER_BYTES + references * referenceBytes + numberBytes + ALIGNMENT - 1) & -ALIGNMENT;
+    }
+
+    long sequenceNode() {
+        return object(3, 2 * Integer.BYTES);
     }
 
     public static long sessions(int count) {

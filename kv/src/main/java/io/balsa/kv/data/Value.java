@@ -3,7 +3,7 @@ package io.balsa.kv.data;
 import java.util.List;
 
 /** Holds what a key stands for. A value never changes: a command makes a new one that shares most of the old. */
-public sealed interface Value permits StringValue {
+public sealed interface Value permits StringValue, TableValue, ListValue {
     ValueType type();
 
     /** Returns a digest of the contents, the same on every machine however they came about. O(1) for a collection. */
@@ -24,9 +24,16 @@ public sealed interface Value permits StringValue {
      * @throws IllegalArgumentException when no value of this type has such parts
      */
     static Value of(ValueType type, List<byte[]> parts) {
-        if (type != ValueType.STRING || parts.size() != 1) {
-            throw new IllegalArgumentException("no " + type.word() + " has " + parts.size() + " such parts");
+        final boolean inPairs = type == ValueType.HASH || type == ValueType.ZSET;
+        if (parts.isEmpty() || (inPairs && parts.size() % 2 != 0) || (type == ValueType.STRING && parts.size() > 1)) {
+            throw new IllegalArgumentException("no " + type.word() + " has " + parts.size() + " parts");
         }
-        return new StringValue(parts.getFirst());
+        return switch (type) {
+            case STRING -> new StringValue(parts.getFirst());
+            case HASH -> HashValue.ofParts(parts);
+            case SET -> SetValue.ofParts(parts);
+            case ZSET -> SortedSetValue.ofParts(parts);
+            case LIST -> ListValue.EMPTY.spliced(0, 0, parts);
+        };
     }
 }
