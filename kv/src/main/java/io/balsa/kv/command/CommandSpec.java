@@ -1,5 +1,11 @@
 package io.balsa.kv.command;
 
+import static io.balsa.kv.command.CommandSpec.Trait.AMPLIFIES;
+import static io.balsa.kv.command.CommandSpec.Trait.BLOCKS;
+import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
+import static io.balsa.kv.command.CommandSpec.Trait.SHOWS_TIME;
+import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -44,6 +50,16 @@ public record CommandSpec(String name, int arity, int firstKey, int lastKey, int
     /** Describes a command whose only key is its first argument. */
     static CommandSpec ofKey(String name, int arity, Body body, Trait... traits) {
         return new CommandSpec(name, arity, 1, 1, 1, Set.of(traits), body);
+    }
+
+    /** Describes a command whose arguments are keys from the first up to a last one. */
+    static CommandSpec ofKeys(String name, int arity, int lastKey, Body body, Trait... traits) {
+        return new CommandSpec(name, arity, 1, lastKey, 1, Set.of(traits), body);
+    }
+
+    /** Describes a command without keys at fixed places. */
+    static CommandSpec keyless(String name, int arity, Body body, Trait... traits) {
+        return new CommandSpec(name, arity, 0, 0, 0, Set.of(traits), body);
     }
 
     public boolean has(Trait trait) {

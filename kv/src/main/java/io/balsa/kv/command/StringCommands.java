@@ -1,5 +1,7 @@
 package io.balsa.kv.command;
 
+import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.Trait.AMPLIFIES;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
 
@@ -8,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.StringValue;
@@ -16,42 +17,45 @@ import io.balsa.kv.data.StringValue;
 /** Executes the commands on strings. */
 final class StringCommands {
     static final List<CommandSpec> ALL = List.of(
-        CommandSpec.ofKey("GET", 2, StringCommands::get),
-        CommandSpec.ofKey("STRLEN", 2, (keys, arguments) -> new KvReply.Int(orEmpty(keys, arguments.get(0)).length)),
-        new CommandSpec("EXISTS", -2, 1, -1, 1, Set.of(), StringCommands::exists),
-        new CommandSpec("MGET", -2, 1, -1, 1, Set.of(), StringCommands::getAll),
-        CommandSpec.ofKey("SET", 3, StringCommands::setAll, WRITES, GROWS),
-        CommandSpec.ofKey("APPEND", 3, StringCommands::append, WRITES, GROWS),
-        new CommandSpec("DEL", -2, 1, -1, 1, Set.of(WRITES), StringCommands::delete),
-        CommandSpec.ofKey("CAS", 4, (keys, arguments) -> swap(keys, arguments, arguments.get(1)), WRITES, GROWS),
-        CommandSpec.ofKey("CASABSENT", 3, (keys, arguments) -> swap(keys, arguments, null), WRITES, GROWS),
-        CommandSpec.ofKey("INCRBY", 3, StringCommands::increment, WRITES, GROWS),
-        new CommandSpec("MSET", -3, 1, -1, 2, Set.of(WRITES, GROWS), StringCommands::setAll));
+        ofKey("GET", 2, StringCommands::get),
+        ofKey("STRLEN", 2, (keys, arguments) -> new KvReply.Int(orEmpty(keys, arguments.get(0)).length)),
+        ofKey("GETRANGE", 4, StringCommands::getRange),
+        ofKey("SUBSTR", 4, StringCommands::getRange),
+        CommandSpec.ofKeys("MGET", -2, -1, StringCommands::getAll),
+        ofKey("SET", -3, StringCommands::set, WRITES, GROWS),
+        ofKey("SETNX", 3, StringCommands::setAllIfAbsent, WRITES, GROWS),
+        ofKey("SETEX", 4, settingFor(ExpiryForm.EX, "setex"), WRITES, GROWS),
+        ofKey("PSETEX", 4, settingFor(ExpiryForm.PX, "psetex"), WRITES, GROWS),
+        ofKey("GETSET", 3, StringCommands::getAndSet, WRITES, GROWS),
+        ofKey("GETDEL", 2, StringCommands::getAndDelete, WRITES),
+        ofKey("GETEX", -2, StringCommands::getAndExpire, WRITES),
+        ofKey("APPEND", 3, StringCommands::append, WRITES, GROWS),
+        ofKey("SETRANGE", 4, StringCommands::setRange, WRITES, GROWS, AMPLIFIES),
+        ofKey("CAS", 4, (keys, arguments) -> swap(keys, arguments, arguments.get(1)), WRITES, GROWS),
+        ofKey("CASABSENT", 3, (keys, arguments) -> swap(keys, arguments, null), WRITES, GROWS),
+        new CommandSpec("MSET", -3, 1, -1, 2, Set.of(WRITES, GROWS), StringCommands::setAll),
+        new CommandSpec("MSETNX", -3, 1, -1, 2, Set.of(WRITES, GROWS), StringCommands::setAllIfAbsent));
 
     private StringCommands() {
     }
 
-    /** Returns the string of a key, or null. */
-    private static byte[] string(Keyspace keys, byte[] key) {
-        return switch (keys.get(key)) {
-            case null -> null;
-            case StringValue string -> string.bytes();
-            default -> throw CommandException.wrongType();
-        };
-    }
-
     private static byte[] orEmpty(Keyspace keys, byte[] key) {
-        final byte[] value = string(keys, key);
+        final byte[] value = TypedKeys.string(keys, key);
         return value == null ? new byte[0] : value;
     }
 
     private static KvReply get(Keyspace keys, List<byte[]> arguments) {
-        final byte[] value = string(keys, arguments.getFirst());
-        return value == null ? KvReply.Bulk.ABSENT : new KvReply.Bulk(value);
+        return Replies.bulk(TypedKeys.string(keys, arguments.getFirst()));
     }
 
-    private static KvReply exists(Keyspace keys, List<byte[]> arguments) {
-        return new KvReply.Int(arguments.stream().filter(key -> keys.get(key) != null).count());
+    private static KvReply getRange(Keyspace keys, List<byte[]> arguments) {
+        final long start = Words.integer(arguments.get(1));
+        final long stop = Words.integer(arguments.get(2));
+        final byte[] value = orEmpty(keys, arguments.get(0));
+        // Unlike LRANGE, Redis takes a stop before the beginning for the first byte.
+        final Span span = start < 0 && start > stop ? Span.EMPTY
+            : Span.ofIndexes(start, Math.max(stop, -value.length), value.length);
+        return Replies.bulk(span.length() == value.length ? value : Arrays.copyOfRange(value, span.from(), span.to()));
     }
 
     private static KvReply getAll(Keyspace keys, List<byte[]> arguments) {
@@ -69,61 +73,103 @@ final class StringCommands {
         return new KvReply.Values(values);
     }
 
-    private static KvReply setAll(Keyspace keys, List<byte[]> arguments) {
-        if (arguments.size() % 2 != 0) {
-            throw new CommandException("wrong number of arguments for 'mset' command");
+    private static KvReply set(Keyspace keys, List<byte[]> arguments) {
+        if (arguments.size() == 2) {
+            return setAll(keys, arguments);
         }
+        final byte[] key = arguments.get(0);
+        final StringOptions options = StringOptions.ofSet(arguments);
+        final long expiresAt = options.expiry(keys, key, "set");
+        final KvReply old = options.answersOld() ? get(keys, arguments) : KvReply.Bulk.ABSENT;
+        if (!options.allows(keys, key)) {
+            return old;
+        }
+        keys.put(key, new StringValue(arguments.get(1)), expiresAt);
+        return options.answersOld() ? old : KvReply.Ok.OK;
+    }
+
+    private static CommandSpec.Body settingFor(ExpiryForm form, String command) {
+        return (keys, arguments) -> {
+            final long expiresAt = form.positive(keys, arguments.get(1), command);
+            keys.put(arguments.get(0), new StringValue(arguments.get(2)), expiresAt);
+            return KvReply.Ok.OK;
+        };
+    }
+
+    private static KvReply setAll(Keyspace keys, List<byte[]> arguments) {
+        Words.requireArity(arguments.size() % 2 == 0, "mset");
         for (int i = 0; i < arguments.size(); i += 2) {
             keys.put(arguments.get(i), new StringValue(arguments.get(i + 1)), Keyspace.NEVER);
         }
         return KvReply.Ok.OK;
     }
 
+    private static KvReply setAllIfAbsent(Keyspace keys, List<byte[]> arguments) {
+        Words.requireArity(arguments.size() % 2 == 0, "msetnx");
+        for (int i = 0; i < arguments.size(); i += 2) {
+            if (keys.get(arguments.get(i)) != null) {
+                return KvReply.Int.ZERO;
+            }
+        }
+        setAll(keys, arguments);
+        return KvReply.Int.ONE;
+    }
+
+    private static KvReply getAndSet(Keyspace keys, List<byte[]> arguments) {
+        final KvReply old = get(keys, arguments);
+        setAll(keys, arguments);
+        return old;
+    }
+
+    private static KvReply getAndDelete(Keyspace keys, List<byte[]> arguments) {
+        final KvReply old = get(keys, arguments);
+        keys.remove(arguments.get(0));
+        return old;
+    }
+
+    private static KvReply getAndExpire(Keyspace keys, List<byte[]> arguments) {
+        final byte[] key = arguments.get(0);
+        final StringOptions options = StringOptions.ofGetEx(arguments);
+        final byte[] value = TypedKeys.string(keys, key);
+        if (value != null && options.expires()) {
+            keys.put(key, new StringValue(value), options.expiry(keys, key, "getex"));
+        } else if (options.persists()) {
+            ExpiryCommands.persist(keys, key);
+        }
+        return Replies.bulk(value);
+    }
+
     private static KvReply append(Keyspace keys, List<byte[]> arguments) {
         final byte[] old = orEmpty(keys, arguments.get(0));
-        final byte[] suffix = arguments.get(1);
-        if (old.length + suffix.length > Limits.VALUE_BYTES) {
-            throw new CommandException("the value would be " + (old.length + suffix.length)
+        return write(keys, arguments.get(0), old, old.length, arguments.get(1));
+    }
+
+    private static KvReply setRange(Keyspace keys, List<byte[]> arguments) {
+        final long offset = Words.integer(arguments.get(1));
+        if (offset < 0) {
+            throw new CommandException("offset is out of range");
+        }
+        final byte[] old = orEmpty(keys, arguments.get(0));
+        final byte[] patch = arguments.get(2);
+        return patch.length == 0 ? new KvReply.Int(old.length) : write(keys, arguments.get(0), old, offset, patch);
+    }
+
+    private static KvReply write(Keyspace keys, byte[] key, byte[] old, long offset, byte[] patch) {
+        if (offset > Limits.VALUE_BYTES - patch.length) {
+            throw new CommandException("the value would be " + Long.toUnsignedString(offset + patch.length)
                 + " bytes long, the limit is " + Limits.VALUE_BYTES);
         }
-        final byte[] value = Arrays.copyOf(old, old.length + suffix.length);
-        System.arraycopy(suffix, 0, value, old.length, suffix.length);
-        keys.put(arguments.get(0), new StringValue(value));
+        final byte[] value = Arrays.copyOf(old, Math.max(old.length, (int) offset + patch.length));
+        System.arraycopy(patch, 0, value, (int) offset, patch.length);
+        keys.put(key, new StringValue(value));
         return new KvReply.Int(value.length);
     }
 
-    private static KvReply delete(Keyspace keys, List<byte[]> arguments) {
-        long removed = 0;
-        for (final byte[] key : arguments) {
-            removed += keys.remove(key) ? 1 : 0;
-        }
-        return new KvReply.Int(removed);
-    }
-
     private static KvReply swap(Keyspace keys, List<byte[]> arguments, byte[] expected) {
-        if (!Arrays.equals(string(keys, arguments.getFirst()), expected)) {
+        if (!Arrays.equals(TypedKeys.string(keys, arguments.getFirst()), expected)) {
             return KvReply.Int.ZERO;
         }
         keys.put(arguments.getFirst(), new StringValue(arguments.getLast()));
         return KvReply.Int.ONE;
-    }
-
-    private static KvReply increment(Keyspace keys, List<byte[]> arguments) {
-        final long delta = integer(arguments.get(1));
-        final byte[] old = string(keys, arguments.get(0));
-        final long number = old == null ? 0 : integer(old);
-        final long sum = number + delta;
-        if (((number ^ sum) & (delta ^ sum)) < 0) {
-            throw new CommandException("increment or decrement would overflow");
-        }
-        keys.put(arguments.get(0), new StringValue(Decimal.format(sum)));
-        return new KvReply.Int(sum);
-    }
-
-    private static long integer(byte[] text) {
-        if (!Decimal.isNumber(text)) {
-            throw new CommandException("value is not an integer or out of range");
-        }
-        return Decimal.parse(text);
     }
 }

@@ -1,0 +1,45 @@
+package io.balsa.kv.command;
+
+/** Names the four ways to write an expiry, by the options of SET. */
+enum ExpiryForm {
+    EX(1000, true), PX(1, true), EXAT(1000, false), PXAT(1, false);
+
+    private final long unitMillis;
+    private final boolean relative;
+
+    ExpiryForm(long unitMillis, boolean relative) {
+        this.unitMillis = unitMillis;
+        this.relative = relative;
+    }
+
+    /** Returns the expiry for {@link Keyspace#put} of an amount that has to be positive. */
+    long positive(Keyspace keys, byte[] text, String command) {
+        final long amount = Words.integer(text);
+        if (amount <= 0) {
+            throw invalid(command);
+        }
+        return expiry(keys, amount, command);
+    }
+
+    /** Returns the expiry for {@link Keyspace#put}. */
+    long expiry(Keyspace keys, long amount, String command) {
+        try {
+            final long millis = Math.multiplyExact(amount, unitMillis);
+            if (!relative) {
+                keys.now(); // whether the expiry is due depends on it
+            }
+            return Math.min(relative ? keys.after(millis) : millis, Keyspace.NEVER - 1);
+        } catch (ArithmeticException overflow) {
+            throw invalid(command);
+        }
+    }
+
+    /** Returns an expiry in this form, rounded to the nearest unit. */
+    long amount(long expiresAt, long now) {
+        return Long.divideUnsigned((relative ? expiresAt - now : expiresAt) + unitMillis / 2, unitMillis);
+    }
+
+    private static CommandException invalid(String command) {
+        return new CommandException("invalid expire time in '" + command + "' command");
+    }
+}

@@ -1,0 +1,64 @@
+package io.balsa.kv.command;
+
+import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
+import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+
+import java.util.Arrays;
+import java.util.List;
+
+import io.balsa.kv.data.Element;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.SetValue;
+
+/** Executes the commands on sets, beside those of {@link TableCommands} and {@link AlgebraCommands}. */
+final class SetCommands {
+    static final List<CommandSpec> ALL = List.of(
+        ofKey("SMEMBERS", 2, (keys, arguments) -> Replies.set(TypedKeys.set(keys, arguments.get(0)).elements())),
+        ofKey("SMISMEMBER", -3, SetCommands::containsEach),
+        ofKey("SADD", -3, SetCommands::add, WRITES, GROWS),
+        ofKey("SPOP", -2, SetCommands::pop, WRITES),
+        CommandSpec.ofKeys("SMOVE", 4, 2, SetCommands::move, WRITES, GROWS));
+
+    private SetCommands() {
+    }
+
+    private static KvReply containsEach(Keyspace keys, List<byte[]> arguments) {
+        final SetValue set = TypedKeys.set(keys, arguments.get(0));
+        return Replies.array(Words.afterFirst(arguments), name -> Replies.flag(set.find(name) != null));
+    }
+
+    private static KvReply add(Keyspace keys, List<byte[]> arguments) {
+        final SetValue before = TypedKeys.set(keys, arguments.get(0));
+        SetValue after = before;
+        for (final byte[] name : Words.afterFirst(arguments)) {
+            after = after.with(Element.member(name));
+        }
+        TypedKeys.resize(keys, arguments.get(0), before, after);
+        return new KvReply.Int(after.size() - before.size());
+    }
+
+    private static KvReply pop(Keyspace keys, List<byte[]> arguments) {
+        Words.require(arguments.size() <= 2);
+        final long count = arguments.size() == 2 ? Words.count(arguments.get(1)) : 1;
+        final SetValue set = TypedKeys.set(keys, arguments.get(0));
+        final List<Element> chosen = new Draw(set.digest()).distinct(set.elements(), count);
+        TypedKeys.removeAll(keys, arguments.get(0), set, chosen);
+        return arguments.size() == 2 ? Replies.set(chosen)
+            : Replies.bulk(chosen.isEmpty() ? null : chosen.getFirst().name());
+    }
+
+    private static KvReply move(Keyspace keys, List<byte[]> arguments) {
+        final SetValue source = TypedKeys.set(keys, arguments.get(0));
+        if (source.size() == 0) {
+            return KvReply.Int.ZERO;
+        }
+        final SetValue target = TypedKeys.set(keys, arguments.get(1));
+        final Element member = source.find(arguments.get(2));
+        if (member != null && !Arrays.equals(arguments.get(0), arguments.get(1))) {
+            TypedKeys.resize(keys, arguments.get(0), source, source.without(member));
+            TypedKeys.resize(keys, arguments.get(1), target, target.with(member));
+        }
+        return Replies.flag(member != null);
+    }
+}

@@ -1,0 +1,65 @@
+package io.balsa.kv.command;
+
+import java.util.List;
+
+/** Holds the options of SET or GETEX. An option may be repeated, but excludes the others of its kind. */
+final class StringOptions {
+    private String condition;
+    private String lifetime;
+    private byte[] amount;
+    private boolean answersOld;
+
+    private StringOptions(Words words, boolean forSet) {
+        while (words.left() > 0) {
+            final String option = words.option();
+            switch (option) {
+                case "NX", "XX" -> condition = only(condition, option);
+                case "GET" -> answersOld = true;
+                case "KEEPTTL", "PERSIST" -> lifetime = only(lifetime, option);
+                case "EX", "PX", "EXAT", "PXAT" -> {
+                    lifetime = only(lifetime, option);
+                    amount = words.next();
+                }
+                default -> throw Words.syntaxError();
+            }
+        }
+        Words.require(forSet ? !persists() : condition == null && !answersOld && !"KEEPTTL".equals(lifetime));
+    }
+
+    static StringOptions ofSet(List<byte[]> arguments) {
+        return new StringOptions(new Words(arguments, 2), true);
+    }
+
+    static StringOptions ofGetEx(List<byte[]> arguments) {
+        return new StringOptions(new Words(arguments, 1), false);
+    }
+
+    private static String only(String earlier, String option) {
+        Words.require(earlier == null || earlier.equals(option));
+        return option;
+    }
+
+    boolean allows(Keyspace keys, byte[] key) {
+        return condition == null || condition.equals("NX") == (keys.get(key) == null);
+    }
+
+    boolean answersOld() {
+        return answersOld;
+    }
+
+    boolean persists() {
+        return "PERSIST".equals(lifetime);
+    }
+
+    boolean expires() {
+        return amount != null;
+    }
+
+    /** Returns the expiry that the key is to have. */
+    long expiry(Keyspace keys, byte[] key, String command) {
+        if (expires()) {
+            return ExpiryForm.valueOf(lifetime).positive(keys, amount, command);
+        }
+        return "KEEPTTL".equals(lifetime) ? keys.expiresAt(key) : Keyspace.NEVER;
+    }
+}

@@ -1,0 +1,143 @@
+package io.balsa.kv.command;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.List;
+
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.Scores;
+
+/** Reads the arguments of a command, and refuses wrong ones in the words of Redis. */
+final class Words {
+    static final String NO_INTEGER = "value is not an integer or out of range";
+    static final String NO_FLOAT = "value is not a valid float";
+
+    private final List<byte[]> arguments;
+    private int next;
+
+    /** Starts to read options at this argument. */
+    Words(List<byte[]> arguments, int first) {
+        this.arguments = arguments;
+        this.next = first;
+    }
+
+    int left() {
+        return arguments.size() - next;
+    }
+
+    byte[] next() {
+        require(left() > 0);
+        return arguments.get(next++);
+    }
+
+    /** Returns the next word in upper case. */
+    String option() {
+        return CommandTable.name(next());
+    }
+
+    /** Reads the next word if it is this option. */
+    boolean take(String option) {
+        final boolean found = left() > 0 && CommandTable.name(arguments.get(next)).equals(option);
+        next += found ? 1 : 0;
+        return found;
+    }
+
+    List<byte[]> several(long count) {
+        require(count <= left());
+        final int from = next;
+        next += (int) count;
+        return arguments.subList(from, next);
+    }
+
+    /** Reads a count and as many keys. */
+    List<byte[]> countedKeys() {
+        return several(atLeast(1, next(), "numkeys should be greater than 0"));
+    }
+
+    /** Reads the option with which LMPOP and ZMPOP end. */
+    long finalCount() {
+        final long count = take("COUNT") ? atLeast(1, next(), "count should be greater than 0") : 1;
+        end();
+        return count;
+    }
+
+    /** Reads one of two options, and tells whether it is the second. */
+    boolean isSecondOf(String first, String second) {
+        final String option = option();
+        require(option.equals(first) || option.equals(second));
+        return option.equals(second);
+    }
+
+    void end() {
+        require(left() == 0);
+    }
+
+    static List<byte[]> afterFirst(List<byte[]> arguments) {
+        return arguments.subList(1, arguments.size());
+    }
+
+    static void require(boolean wellFormed) {
+        if (!wellFormed) {
+            throw syntaxError();
+        }
+    }
+
+    static CommandException syntaxError() {
+        return new CommandException("syntax error");
+    }
+
+    static void requireArity(boolean fits, String command) {
+        if (!fits) {
+            throw new CommandException("wrong number of arguments for '" + command + "' command");
+        }
+    }
+
+    static long integer(byte[] text) {
+        return integer(text, NO_INTEGER);
+    }
+
+    static long integer(byte[] text, String complaint) {
+        if (!Decimal.isNumber(text)) {
+            throw new CommandException(complaint);
+        }
+        return Decimal.parse(text);
+    }
+
+    static long atLeast(long least, byte[] text, String complaint) {
+        final long number = integer(text, complaint);
+        if (number < least) {
+            throw new CommandException(complaint);
+        }
+        return number;
+    }
+
+    static long between(long least, long most, byte[] text) {
+        final long number = integer(text);
+        if (number < least || number > most) {
+            throw new CommandException("value is out of range, value must between " + least + " and " + most);
+        }
+        return number;
+    }
+
+    /** Reads a number whose sign can be turned. */
+    static long negatable(byte[] text) {
+        return between(-Long.MAX_VALUE, Long.MAX_VALUE, text);
+    }
+
+    static long count(byte[] text) {
+        return atLeast(0, text, "value is out of range, must be positive");
+    }
+
+    static double score(byte[] text, String complaint) {
+        final double score = Scores.parse(text);
+        if (Double.isNaN(score)) {
+            throw new CommandException(complaint);
+        }
+        return score;
+    }
+
+    /** Returns the beginning of a word as an error may quote it: printable, and on one line. */
+    static String quoted(byte[] word) {
+        return new String(word, 0, Math.min(word.length, 128), US_ASCII).replaceAll("[^ -~]", " ");
+    }
+}

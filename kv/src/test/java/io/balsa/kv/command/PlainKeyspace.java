@@ -1,0 +1,123 @@
+package io.balsa.kv.command;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Value;
+
+/** Holds keys in a plain map at a time that stands still: the model against which the store is checked. */
+public final class PlainKeyspace implements Keyspace {
+    private record Entry(Value value, long expiresAt) {
+    }
+
+    private TreeMap<byte[], Entry> entries = new TreeMap<>(Arrays::compareUnsigned);
+    private final Random random = new Random(1);
+    private int changes;
+
+    public PlainKeyspace copy() {
+        final PlainKeyspace copy = new PlainKeyspace();
+        copy.entries.putAll(entries);
+        return copy;
+    }
+
+    /** Executes words that blanks separate. */
+    public KvReply run(String line) {
+        return run(List.of(line.split(" ")));
+    }
+
+    public KvReply run(List<String> words) {
+        final TreeMap<byte[], Entry> before = new TreeMap<>(entries);
+        try {
+            return CommandTable.find(words.getFirst()).body().run(this, Words.afterFirst(RandomWords.bytes(words)));
+        } catch (CommandException refused) {
+            entries = before;
+            return refused.failure();
+        }
+    }
+
+    /** Counts the changes that would have given a key a new revision. */
+    int changes() {
+        return changes;
+    }
+
+    /** Returns the keys with their contents, and whether they expire. */
+    public List<String> contents() {
+        final List<String> contents = new ArrayList<>();
+        entries.forEach((key, entry) -> {
+            contents.add(new String(key, ISO_8859_1) + " " + entry.value.type() + " " + (entry.expiresAt != NEVER));
+            entry.value.parts().forEach(part -> contents.add(new String(part, ISO_8859_1)));
+        });
+        return contents;
+    }
+
+    @Override
+    public Value get(byte[] key) {
+        return entries.containsKey(key) ? entries.get(key).value : null;
+    }
+
+    @Override
+    public long expiresAt(byte[] key) {
+        return entries.containsKey(key) ? entries.get(key).expiresAt : NEVER;
+    }
+
+    @Override
+    public void put(byte[] key, Value value, long expiresAt) {
+        changes++;
+        entries.compute(key, (same, old) -> expiresAt <= now() ? null : new Entry(value, expiresAt));
+    }
+
+    @Override
+    public boolean remove(byte[] key) {
+        changes += entries.containsKey(key) ? 1 : 0;
+        return entries.remove(key) != null;
+    }
+
+    @Override
+    public void clear() {
+        changes += entries.size();
+        entries.clear();
+    }
+
+    @Override
+    public int size() {
+        return entries.size();
+    }
+
+    @Override
+    public Iterable<byte[]> keysFrom(byte[] first) {
+        return entries.tailMap(first).keySet();
+    }
+
+    /** Tells only whether there is a revision. */
+    @Override
+    public long revision(byte[] key) {
+        return entries.containsKey(key) ? 1 : 0;
+    }
+
+    @Override
+    public long now() {
+        return 1_800_000_000_123L;
+    }
+
+    @Override
+    public long after(long millis) {
+        return Math.addExact(now(), millis);
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public void publish(byte[] channel, byte[] message) {
+        // The model has no subscribers.
+    }
+}
