@@ -1,0 +1,85 @@
+package io.balsa.kv.script.lua;
+
+import io.balsa.kv.command.CommandException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Counts the work of one run and ends the run at a bound, with a {@link CommandException}. Memory counts when it is
+ * allocated and is never credited, so the outcome is independent of the garbage collector.
+ */
+@NullMarked
+public final class Budget {
+    private static final int DEPTH = 800;
+    private static final int BYTES_PER_STEP = 16;
+    private static final int STRING_HEADER = 48;
+
+    private final long maxSteps;
+    private final long maxBytes;
+    private long steps;
+    private long bytes;
+    private int depth;
+
+    public Budget(long maxSteps, long maxBytes) {
+        this.maxSteps = maxSteps;
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns the exception for a bound, such as "100 steps". */
+    public static CommandException exceeded(String bound) {
+        return new CommandException(
+            "script exceeded the limit of " + bound + " and had no effect: split the work into smaller calls");
+    }
+
+    public void step(long count) {
+        steps += count;
+        if (steps > maxSteps) {
+            throw exceeded(maxSteps + " steps");
+        }
+    }
+
+    /** Counts a pass over this many bytes. */
+    public void scan(long length) {
+        step(length / BYTES_PER_STEP);
+    }
+
+    public void allocate(long count) {
+        bytes += count;
+        if (bytes > maxBytes) {
+            throw exceeded(maxBytes + " bytes of memory");
+        }
+    }
+
+    public void allocateString(long length) {
+        allocate(STRING_HEADER + length);
+    }
+
+    public String substring(String text, int from, int to) {
+        allocateString(to - from);
+        return text.substring(from, to);
+    }
+
+    public long allocated() {
+        return bytes;
+    }
+
+    /** Counts one step and one level of recursion, which keeps a run within the stack of its thread. */
+    public void enter() {
+        step(1);
+        if (++depth > DEPTH) {
+            throw exceeded(DEPTH + " nested calls, blocks and expressions");
+        }
+    }
+
+    /** Ends a level. The levels that an error unwinds are ended by {@link #unwindTo}. */
+    public void leave() {
+        depth--;
+    }
+
+    public int depth() {
+        return depth;
+    }
+
+    public void unwindTo(int earlierDepth) {
+        depth = earlierDepth;
+    }
+}
