@@ -29,6 +29,9 @@
       <validValue name="CASABSENT" description="key, new value; succeeds only where the key is absent">9</validValue>
       <validValue name="INCRBY" description="key; the field number is added">10</validValue>
       <validValue name="MSET" description="(key, value)...">11</validValue>
+      <validValue name="CALL" description="from level 2 on: a command of CommandTable, name first">12</validValue>
+      <validValue name="TRANSACTION" description="from level 2 on: see Transaction">13</validValue>
+      <validValue name="EFFECTS" description="from level 2 on: see Effects">14</validValue>
     </enum>
   </types>
 
@@ -42,7 +45,7 @@
     <field name="client" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64" description="1, 2, 3, ... within the session"/>
     <field name="acknowledged" id="3" type="int64" description="the client holds the replies up to here"/>
-    <field name="number" id="4" type="int64" description="INCRBY: what to add; else 0"/>
+    <field name="number" id="4" type="int64" description="INCRBY: what to add; from CALL on: Needs; else 0"/>
     <field name="op" id="5" type="OpCode"/>
     <group name="arguments" id="6" dimensionType="groupSizeEncoding">
       <data name="bytes" id="7" type="varDataEncoding"/>

@@ -266,6 +266,7 @@ public final class KvClient implements AutoCloseable {
             case EXISTS, MGET, DEL -> true;
             case MSET -> position % 2 == 0;
             case GET, STRLEN, SET, APPEND, CAS, CASABSENT, INCRBY, NULL_VAL -> position == 0;
+            case CALL, TRANSACTION, EFFECTS -> false;
         };
     }
 

@@ -15,7 +15,7 @@ public final class Limits {
     /** SBE counts the arguments in 16 bits and keeps the two highest numbers for itself. */
     public static final int ARGUMENTS = 65_532;
     /** What a request may have beside a command's arguments: its name, and before that {@code BALSA.DO} and numbers. */
-    public static final int ENVELOPE_WORDS = 5;
+    public static final int ENVELOPE_WORDS = 6;
     /** Their bytes, generously. A command that one node takes, it must be able to pass on to another. */
     public static final int ENVELOPE_BYTES = 256;
     /** A reply of several values or keys. Bounds what one small request can make a node hold for a slow reader. */

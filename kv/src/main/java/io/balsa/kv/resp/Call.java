@@ -15,6 +15,17 @@ import io.balsa.kv.store.UsersChange;
 
 /** What must be asked of the leader: of its log, or of its state machine once that may be read. */
 public sealed interface Call {
+    /** Tells whether only a group at level 2 takes it. */
+    default boolean isOfLevel2() {
+        return switch (this) {
+            case Update update -> update.command.isOfLevel2();
+            case Point point -> point.command.isOfLevel2();
+            case Range range -> range.typed;
+            case Revision revision -> true;
+            default -> false;
+        };
+    }
+
     /** An operation that goes through the log, under a session. */
     record Update(Command command) implements Call {
     }
@@ -65,14 +76,24 @@ public sealed interface Call {
      * out, else 0; the keys follow.
      *
      * @param after null: from the start
+     * @param typed {@code BALSA.TYPEDRANGE}: the first value goes on with a byte for each key, the id of its type
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Range(byte[] prefix, byte[] after, int limit) implements Look {
+    record Range(byte[] prefix, byte[] after, int limit, boolean typed) implements Look {
+        public Range(byte[] prefix, byte[] after, int limit) {
+            this(prefix, after, limit, false);
+        }
+
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {
             final KvView.Range range = view.range(prefix, after, limit);
             final List<byte[]> values = new ArrayList<>(range.keys().size() + 1);
-            values.add(Decimal.format(range.more() ? 1 : 0));
+            final byte[] first = new byte[typed ? 1 + range.keys().size() : 1];
+            first[0] = (byte) (range.more() ? '1' : '0');
+            for (int i = 1; i < first.length; i++) {
+                first[i] = (byte) view.item(range.keys().get(i - 1)).value().type().id();
+            }
+            values.add(first);
             values.addAll(range.keys());
             return new KvReply.Values(values);
         }
@@ -80,7 +101,7 @@ public sealed interface Call {
         @Override
         public List<byte[]> words() {
             final List<byte[]> words = new ArrayList<>(4);
-            words.add("BALSA.RANGE".getBytes(StandardCharsets.US_ASCII));
+            words.add((typed ? "BALSA.TYPEDRANGE" : "BALSA.RANGE").getBytes(StandardCharsets.US_ASCII));
             words.add(prefix);
             words.add(Decimal.format(limit));
             if (after != null) {
@@ -100,6 +121,19 @@ public sealed interface Call {
         @Override
         public List<byte[]> words() {
             return List.of("DBSIZE".getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    /** The revision of the last change of any key. */
+    record Revision() implements Look {
+        @Override
+        public KvReply at(KvView view, Users users, long readIndex) {
+            return new KvReply.Int(view.revision());
+        }
+
+        @Override
+        public List<byte[]> words() {
+            return List.of("BALSA.REVISION".getBytes(StandardCharsets.US_ASCII));
         }
     }
 

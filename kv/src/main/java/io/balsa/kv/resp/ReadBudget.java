@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ReadBudget {
     /** A shorter command is not counted: the number of connections bounds those. */
-    static final int SMALL_BYTES = 16 << 10;
+    public static final int SMALL_BYTES = 16 << 10;
 
     private final AtomicLong left;
 
@@ -16,7 +16,7 @@ public final class ReadBudget {
         left = new AtomicLong(bytes);
     }
 
-    boolean reserve(int bytes) {
+    public boolean reserve(int bytes) {
         if (left.addAndGet(-bytes) >= 0) {
             return true;
         }
@@ -24,7 +24,7 @@ public final class ReadBudget {
         return false;
     }
 
-    void release(int bytes) {
+    public void release(int bytes) {
         if (bytes != 0) {
             left.addAndGet(bytes);
         }

@@ -1,5 +1,6 @@
 package io.balsa.kv.resp;
 
+import java.util.List;
 import java.util.OptionalInt;
 
 import io.balsa.kv.data.KvReply;
@@ -9,6 +10,7 @@ import io.balsa.raft.Reading;
 
 /** What a client asks of the node it is connected to. */
 public sealed interface Request permits Request.Immediate, Request.Plain, Request.InSession, Request.Keys,
+    Request.OfTransaction,
     Request.Scan, Request.OfSnapshots, Request.OfGroup, Request.Control, Request.OfConnection, AccessRequest {
     /** Answered without asking anybody. */
     record Immediate(KvReply reply) implements Request {
@@ -22,14 +24,26 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
     record InSession(long client, long sequence, long acknowledged, Command command) implements Request {
     }
 
-    /** All keys of a prefix, if they are not too many. */
+    /** All keys that match a pattern, if they are not too many. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Keys(byte[] prefix) implements Request {
+    record Keys(byte[] pattern) implements Request {
     }
 
-    /** One step through the keys. */
+    /** One step through the keys; {@code type} is in upper case, or null for all types. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Scan(long cursor, byte[] prefix, int count) implements Request {
+    record Scan(long cursor, byte[] pattern, int count, String type) implements Request {
+    }
+
+    /** Begins or ends commands that are executed together. */
+    sealed interface OfTransaction extends Request {
+        /** Names the requests without arguments. */
+        enum Step implements OfTransaction {
+            MULTI, EXEC, DISCARD, UNWATCH
+        }
+
+        /** The next transaction is executed only if these keys stay as they are. */
+        record Watch(List<byte[]> keys) implements OfTransaction {
+        }
     }
 
     /** About this node's snapshots: answered by it alone, once everything before it is answered. */
@@ -114,11 +128,6 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
 
         /** The requests that follow are about the keys of another database, or of the one there is. */
         record Select(boolean exists) implements OfConnection {
-        }
-
-        /** What follows up to EXEC or DISCARD is done together or not at all. */
-        enum Transaction implements OfConnection {
-            MULTI, EXEC, DISCARD
         }
 
         /** All is as on a new connection. */

@@ -45,6 +45,8 @@ final class ConnectionReads {
                 admit(call instanceof Call.Look && !(call instanceof Call.ReadIndex) ? chosen : Reading.LEADER);
             case Request.Keys keys -> admit(chosen);
             case Request.Scan scan -> admit(chosen);
+            case Request.OfTransaction.Watch watch -> admit(chosen); // the reads that follow are no older
+            case Request.OfTransaction.Step step -> admit(Reading.LEADER);
             case Request.InSession inSession -> admit(Reading.LEADER);
             default -> true;
         };

@@ -7,26 +7,20 @@ import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.ReadingWords;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.OfConnection.Replies;
-import io.balsa.kv.resp.Request.OfConnection.Transaction;
 import io.balsa.raft.Reading;
 
 /**
- * Keeps what a client has said about its connection, since that decides what its next requests mean. A transaction or
- * another database, which do not exist here, are refused with all that belongs to them: a client that sends its
+ * Keeps what a client has said about its connection, since that decides what its next requests mean. Another
+ * database, which does not exist here, is refused with all that belongs to it: a client that sends its
  * requests at once cannot take back the rest when it reads that the first was refused.
  */
 final class Conversation {
-    private static final KvReply IN_TRANSACTION = KvReply.Failure.error("transactions are not supported: this was not "
-        + "executed, nor will anything be up to EXEC; MSET, CAS and INCR are atomic by themselves");
-    private static final KvReply ABORTED = new KvReply.Failure(KvReply.Code.EXECABORT,
-        "Transaction discarded because of previous errors.");
     private static final KvReply ELSEWHERE = KvReply.Failure.error("there is one database, 0, and this connection has "
         + "selected another one; not executed. SELECT 0 first");
 
     private final long id;
     private final ConnectionReads reads = new ConnectionReads();
     private byte[] name = {};
-    private boolean inTransaction;
     private boolean elsewhere;
     private boolean silent;
     private boolean skipsNext;
@@ -53,15 +47,13 @@ final class Conversation {
     Optional<KvReply> take(Request request) {
         skipsThis = skipsNext;
         skipsNext = false;
-        if (inTransaction) {
-            return Optional.ofNullable(takeInTransaction(request));
-        }
         return Optional.ofNullable(switch (request) {
             case Request.OfConnection about -> take(about);
             case Request.Plain plain -> elsewhere ? ELSEWHERE : null;
             case Request.InSession inSession -> elsewhere ? ELSEWHERE : null;
             case Request.Keys keys -> elsewhere ? ELSEWHERE : null;
             case Request.Scan scan -> elsewhere ? ELSEWHERE : null;
+            case Request.OfTransaction ofTransaction -> null;
             case Request.Immediate immediate -> null;
             case Request.OfSnapshots ofSnapshots -> null;
             case Request.OfGroup ofGroup -> null;
@@ -73,24 +65,6 @@ final class Conversation {
     /** Whether the client reads an answer to the request that was taken last. */
     boolean isAnswered() {
         return !silent && !skipsThis;
-    }
-
-    private KvReply takeInTransaction(Request request) {
-        return switch (request) {
-            case Transaction.EXEC -> {
-                inTransaction = false;
-                yield ABORTED;
-            }
-            case Transaction.DISCARD -> {
-                inTransaction = false;
-                yield KvReply.Ok.OK;
-            }
-            case Transaction.MULTI -> KvReply.Failure.error("MULTI calls can not be nested");
-            case Request.OfConnection.Reset reset -> reset();
-            case Request.Control control when control == Request.Control.QUIT -> null;
-            case Request.Immediate immediate when immediate.reply() instanceof KvReply.Failure -> null;
-            default -> IN_TRANSACTION;
-        };
     }
 
     private KvReply take(Request.OfConnection about) {
@@ -117,11 +91,6 @@ final class Conversation {
                 silent = replies == Replies.OFF || (silent && skipsThis);
                 yield KvReply.Ok.OK;
             }
-            case Transaction.MULTI -> {
-                inTransaction = true;
-                yield KvReply.Ok.OK;
-            }
-            case Transaction.EXEC, Transaction.DISCARD -> KvReply.Failure.error(about + " without MULTI");
             case Request.OfConnection.Reset reset -> reset();
         };
     }
@@ -129,7 +98,6 @@ final class Conversation {
     private KvReply reset() {
         name = new byte[0];
         reads.choose(Reading.LEADER);
-        inTransaction = false;
         elsewhere = false;
         silent = false;
         skipsThis = false;

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
-import io.balsa.kv.store.KvView;
 
 /**
  * Refuses commands by which the state would outgrow the heap of this node or of one that it leads. Asked before a
@@ -37,15 +37,21 @@ final class GrowthGate {
 
     /** Returns what the command may add, for {@link #settled} when its fate is known, or {@link #REFUSED}. */
     long admit(Command command) {
-        final long most = KvView.growthAtMost(command);
+        final long most = Footprint.growthAtMost(command);
         if (most == 0 || fits(most)) {
             return most;
         }
-        final long growth = machine.view().growth(command);
+        final long growth = Footprint.growth(machine.view(), command);
         return growth == 0 || fits(growth) ? growth : REFUSED;
     }
 
-    private boolean fits(long growth) {
+    /** Returns by how many bytes the state may still grow. */
+    long room() {
+        return Math.max(0, limit() - machine.heapBytes());
+    }
+
+    /** Admits this growth, for {@link #settled}, if there is room for it. */
+    boolean fits(long growth) {
         if (machine.heapBytes() + underWay.addAndGet(growth) <= limit()) {
             return true;
         }

@@ -70,6 +70,13 @@ final class LocalRoute implements Route {
         return offer(encoder.execute(client, sequence, acknowledged, command), Math.max(0, growth));
     }
 
+    /** Hands over the effects of a trial, which has measured their growth. */
+    Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
+        return growth == 0 || gate.fits(growth)
+            ? offer(encoder.execute(client, sequence, acknowledged, effects), growth)
+            : new Unsent(new Result.Refused(gate.refusal(), false));
+    }
+
     @Override
     public Attempt submit(Call call) {
         return switch (call) {

@@ -85,8 +85,9 @@ final class Permissions {
     KvReply.Failure refusal(Users users, Request request) {
         return switch (request) {
             case Request.Plain plain -> refusal(users, plain.call());
-            case Request.InSession inSession -> provedKey || users.allows(caller, Right.of(inSession.command())) ? null
-                : users.refusal(caller, Right.of(inSession.command()), inSession.command().op().name());
+            case Request.InSession inSession -> provedKey ? null : users.refusal(caller, inSession.command());
+            case Request.OfTransaction.Watch watch -> unless(users, Right.READ);
+            case Request.OfTransaction.Step step -> unlessKnown(users);
             case Request.Keys keys -> unless(users, Right.READ);
             case Request.Scan scan -> unless(users, Right.READ);
             case Request.Immediate answer -> answer.reply() instanceof KvReply.Failure ? null : unlessKnown(users);
@@ -112,7 +113,10 @@ final class Permissions {
 
     private KvReply.Failure refusal(Users users, Call call) {
         return switch (call) {
-            case Call.Update update -> unless(users, Right.of(update.command()));
+            case Call.Update update -> {
+                final Right lacking = users.lacking(caller, update.command());
+                yield lacking == null ? null : unless(users, lacking);
+            }
             // a stranger must not make this node open connections to the leader
             case Call.UsersVersion version -> direct ? null : unlessKnown(users);
             case Call.Look look -> look.isAllowed(users, caller) ? null : unless(users, Right.READ);

@@ -119,6 +119,9 @@ final class Pipeline {
     /** Takes slots to be answered, and submits them if that is possible here and now. Does not wait. */
     void begin(List<Slot> slots) {
         start();
+        if (!router.levels().passes(slots)) {
+            return;
+        }
         boolean asks = false;
         for (final Slot slot : slots) {
             asks |= slot.reply == null;
@@ -170,6 +173,9 @@ final class Pipeline {
     void run(List<Slot> slots, Answers answers) throws IOException {
         if (!running) {
             start();
+        }
+        if (!begun) {
+            router.levels().await(slots, reads.needed(), deadlineNs);
         }
         while (next < slots.size()) {
             numberFrom(slots, next);

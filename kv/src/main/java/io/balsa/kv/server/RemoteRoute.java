@@ -13,10 +13,12 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.KvStateMachine;
-import io.balsa.raft.Outcome;
+import io.balsa.kv.store.PackedReply;
 
 /** To the leader in another process, over its client port. The session numbers travel along, so a retry is exact. */
 final class RemoteRoute implements Route {
@@ -26,23 +28,10 @@ final class RemoteRoute implements Route {
     private static final byte[] OPEN = "BALSA.OPEN".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] CLOSE = "BALSA.CLOSE".getBytes(StandardCharsets.US_ASCII);
 
-    private static final Attempt REFUSED = new Unsent(Result.Refused.because(Outcome.Reason.OVERLOADED));
     private static final Attempt WITHOUT_KEY = new Unsent(new Result.Refused(new KvReply.Failure(
         KvReply.Code.UNAVAILABLE, "this node and the leader need a cluster key to pass on a user's requests; not "
             + "executed"),
         false));
-
-    private record Unsent(Result why) implements Attempt {
-        @Override
-        public boolean isRefused() {
-            return true;
-        }
-
-        @Override
-        public Result await(long deadlineNs) {
-            return why;
-        }
-    }
 
     private final Upstreams upstreams;
     private final HostPort address;
@@ -88,7 +77,7 @@ final class RemoteRoute implements Route {
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
         if (!hasRoomFor(command)) {
-            return REFUSED;
+            return Unsent.OVERLOADED;
         }
         final List<byte[]> words = new ArrayList<>(command.arguments().size() + 6);
         words.add(DO);
@@ -96,7 +85,7 @@ final class RemoteRoute implements Route {
         words.add(Decimal.format(sequence));
         words.add(Decimal.format(acknowledged));
         words.addAll(command.words());
-        return send(words);
+        return send(words, command.isOfLevel2());
     }
 
     @Override
@@ -105,7 +94,8 @@ final class RemoteRoute implements Route {
             case Call.OpenSession open -> send(List.of(OPEN));
             case Call.CloseSession close -> send(List.of(CLOSE, Decimal.format(close.client())));
             case Call.ChangeUsers change -> send(change.words());
-            case Call.Point point -> hasRoomFor(point.command()) ? send(point.words()) : REFUSED;
+            case Call.Point point ->
+                hasRoomFor(point.command()) ? send(point.words(), point.isOfLevel2()) : Unsent.OVERLOADED;
             case Call.Look look -> send(look.words());
             case Call.Update update -> throw new IllegalArgumentException("an update needs a session");
         };
@@ -121,7 +111,7 @@ final class RemoteRoute implements Route {
     }
 
     private boolean hasRoomFor(Command command) {
-        final long bytes = command.isRead() ? machine.view().replyBytes(command) : 0;
+        final long bytes = command.isRead() ? Footprint.replyBytes(machine.view(), command) : 0;
         if (bytes <= reserved) {
             return true;
         }
@@ -145,15 +135,19 @@ final class RemoteRoute implements Route {
     }
 
     private Attempt send(List<byte[]> words) {
+        return send(words, false);
+    }
+
+    private Attempt send(List<byte[]> words, boolean isPacked) {
         if (!connection.canActFor(caller)) {
             return WITHOUT_KEY;
         }
         if (connection.actFor(caller)) {
             sent++;
         }
-        connection.send(words);
+        connection.send(isPacked ? StoreWords.packed(words) : words);
         sent++;
-        return new RemoteAttempt(sent);
+        return new RemoteAttempt(sent, isPacked);
     }
 
     /** Waits. @return the next reply, or null when it did not come in time or never will */
@@ -193,8 +187,10 @@ final class RemoteRoute implements Route {
 
     private final class RemoteAttempt implements Attempt {
         private final long position;
+        private final boolean isPacked;
 
-        RemoteAttempt(long position) {
+        RemoteAttempt(long position, boolean isPacked) {
+            this.isPacked = isPacked;
             this.position = position;
         }
 
@@ -212,7 +208,8 @@ final class RemoteRoute implements Route {
             do { // the replies to attempts that nobody waited for come first
                 reply = receive(deadlineNs);
             } while (reply != null && received < position);
-            return reply == null ? new Result.Lost("the leader at " + address + " did not answer") : understood(reply);
+            return reply == null ? new Result.Lost("the leader at " + address + " did not answer")
+                : understood(isPacked ? PackedReply.unpack(reply) : reply);
         }
     }
 }

@@ -6,9 +6,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
-import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.ProtocolException;
@@ -17,7 +15,9 @@ import io.balsa.kv.resp.Request.Control;
 import io.balsa.kv.resp.RequestParser;
 import io.balsa.kv.resp.RequestReader;
 import io.balsa.kv.resp.RespWriter;
+import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.PackedReply;
 
 /**
  * What a connection has read and not answered yet: some requests in their order, and what their answers look like. Not
@@ -28,9 +28,6 @@ final class RequestBatch {
     /** What a request takes beside its bytes until it is answered. */
     private static final int REQUEST_BYTES = 400;
 
-    /** How a reply is shown, where it is not as it comes. */
-    private enum Shape { AS_IT_IS, KEYS, SCAN }
-
     /** All but the {@link #last} one. */
     final List<Slot> slots = new ArrayList<>();
     private final ClientSocket socket;
@@ -40,6 +37,7 @@ final class RequestBatch {
     private final Permissions permissions;
     private final RespWriter writer;
     private final RequestReader requests;
+    private final OpenTransaction transaction;
     private final List<RequestReader.RawRequest> held = new ArrayList<>();
     /** By position: requests whose answers the client does not read. */
     private final BitSet unanswered = new BitSet();
@@ -47,7 +45,6 @@ final class RequestBatch {
     private final BitSet ages = new BitSet();
     /** Was read, and begins the next batch. Or null. */
     private RequestReader.RawRequest deferred;
-    private Shape lastShape = Shape.AS_IT_IS;
     /** Asked last, and answered after everything else: it may have to wait. Or null. */
     private Request last;
     /** Follows these requests and cannot be understood. Or null. */
@@ -67,6 +64,7 @@ final class RequestBatch {
         this.permissions = permissions;
         this.writer = writer;
         this.requests = new RequestReader(shared.budget());
+        this.transaction = new OpenTransaction(shared.budget());
     }
 
     /** The socket has something to read. */
@@ -89,7 +87,7 @@ final class RequestBatch {
 
     /** Whether some of it takes long, or may have to wait. */
     boolean takesTime() {
-        return last != null || broken != null || (!slots.isEmpty() && slots.getLast().call instanceof Call.Range);
+        return last != null || broken != null || (!slots.isEmpty() && slots.getLast().takesTime());
     }
 
     /** Whether the client wants no more of this connection. */
@@ -109,7 +107,6 @@ final class RequestBatch {
 
     /** Takes all that is there, within bounds. On the loop's thread. */
     void collect() throws IOException {
-        lastShape = Shape.AS_IT_IS;
         final int batchBytes = shared.batchBytes().getAsInt();
         int bytes = 0;
         int lastWrite = -1;
@@ -131,7 +128,7 @@ final class RequestBatch {
                 }
                 held.add(raw);
                 bytes += raw.bytes() + REQUEST_BYTES;
-                more = take(request);
+                more = take(request, raw.words());
                 final Call call = slots.isEmpty() ? null : slots.getLast().call;
                 lastWrite = call != null && !(call instanceof Call.Look) ? slots.size() - 1 : lastWrite;
             } else if (readable) {
@@ -146,7 +143,7 @@ final class RequestBatch {
         // the log, in order.
         for (int i = 0; i < lastWrite; i++) {
             if (slots.get(i).call instanceof Call.Point point) {
-                slots.set(i, Slot.of(new Call.Update(point.command())));
+                slots.set(i, Slot.of(new Call.Update(point.command())).shownAs(slots.get(i).shown));
             }
         }
     }
@@ -174,6 +171,16 @@ final class RequestBatch {
     }
 
     /** @return false when the batch ends with this request */
+    private boolean take(Request request, List<byte[]> words) {
+        final OpenTransaction.Taken taken = transaction.take(request, words);
+        final int position = slots.size();
+        final boolean more = take(taken.request());
+        if (position < slots.size() && slots.get(position).shown == null) {
+            slots.get(position).shownAs(StoreWords.isPacked(words) ? PackedReply::pack : taken.shown());
+        }
+        return more;
+    }
+
     private boolean take(Request request) {
         final Optional<KvReply> answer = conversation.take(request);
         if (!conversation.isAnswered()) {
@@ -194,20 +201,23 @@ final class RequestBatch {
     private boolean accept(Request request) {
         switch (request) {
             case Request.Immediate immediate -> slots.add(Slot.answered(immediate.reply()));
-            case Request.InSession inSession -> slots.add(Slot.inSession(inSession));
+            case Request.InSession inSession -> {
+                slots.add(Slot.inSession(inSession));
+                return !takesTime();
+            }
             case Request.Plain plain -> {
                 slots.add(Slot.of(plain.call()));
-                return !(plain.call() instanceof Call.Range || plain.call() instanceof Call.Size);
+                return !(takesTime() || plain.call() instanceof Call.Size || plain.call() instanceof Call.Revision);
             }
             case Request.Keys keys -> {
-                slots.add(Slot.of(new Call.Range(keys.prefix(), null, Limits.RANGE_KEYS)));
-                lastShape = Shape.KEYS;
+                slots.add(KeyWalks.keys(keys.pattern(), shared.machine().view().knowsTime()));
                 return false;
             }
             case Request.Scan scan -> {
-                acceptScan(scan);
+                slots.add(KeyWalks.scan(scan, shared.cursors()));
                 return false;
             }
+            case Request.OfTransaction step -> throw new IllegalStateException(step + " was not taken");
             case Request.OfSnapshots asked -> {
                 last = asked;
                 return false;
@@ -231,18 +241,6 @@ final class RequestBatch {
             case Request.OfConnection about -> throw new IllegalStateException(about + " was not answered");
         }
         return true;
-    }
-
-    private void acceptScan(Request.Scan scan) {
-        final Optional<byte[]> after = scan.cursor() == 0
-            ? Optional.empty() : shared.cursors().lastKey(scan.cursor());
-        if (scan.cursor() != 0 && after.isEmpty()) {
-            slots.add(Slot.answered(KvReply.Failure.error("cursor " + scan.cursor()
-                + " is not known at this node, it is too old or of another node; start again with SCAN 0")));
-        } else {
-            slots.add(Slot.of(new Call.Range(scan.prefix(), after.orElse(null), scan.count())));
-            lastShape = Shape.SCAN;
-        }
     }
 
     private boolean accept(Control control) {
@@ -273,31 +271,13 @@ final class RequestBatch {
 
     /** Writes the answer to a request. @return false when the client must take something before there is more */
     boolean answer(int position, KvReply reply) throws IOException {
-        conversation.reads().answered(slots.get(position).call, reply);
+        final Slot slot = slots.get(position);
+        conversation.reads().answered(slot.call, reply);
+        final KvReply shown = slot.shown == null ? reply : slot.shown.apply(reply);
         if (!unanswered.get(position)) {
-            write(position, ages.get(position) ? conversation.reads().lastAge() : reply);
+            writer.reply(ages.get(position) ? conversation.reads().lastAge() : shown);
         }
         return !socket.isCongested();
-    }
-
-    private void write(int position, KvReply reply) throws IOException {
-        final Shape shape = position == slots.size() - 1 ? lastShape : Shape.AS_IT_IS;
-        if (shape == Shape.AS_IT_IS || !(reply instanceof KvReply.Values range)) {
-            writer.reply(reply);
-            return;
-        }
-        final List<byte[]> keys = range.values().subList(1, range.values().size());
-        final boolean more = range.values().get(0)[0] == '1';
-        if (shape == Shape.SCAN) {
-            writer.array(2);
-            writer.bulk(Decimal.format(more ? shared.cursors().remember(keys.getLast()) : 0));
-            writer.strings(keys);
-        } else if (more) {
-            writer.reply(KvReply.Failure.error("more than " + Limits.RANGE_KEYS + " keys, or " + Limits.RANGE_BYTES
-                + " bytes of them; use SCAN"));
-        } else {
-            writer.strings(keys);
-        }
     }
 
     /** All is answered: lets go of it. */
@@ -307,6 +287,7 @@ final class RequestBatch {
         ages.clear();
         last = null;
         permissions.answered();
+        transaction.answered();
         releaseHeld();
     }
 
@@ -321,6 +302,7 @@ final class RequestBatch {
             held.add(deferred);
         }
         releaseHeld();
+        transaction.close();
         requests.close();
     }
 }

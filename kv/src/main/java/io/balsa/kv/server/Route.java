@@ -49,6 +49,21 @@ interface Route extends AutoCloseable {
         Result await(long deadlineNs);
     }
 
+    /** Stands for a call that was refused before it left. */
+    record Unsent(Result why) implements Attempt {
+        static final Attempt OVERLOADED = new Unsent(Result.Refused.because(Outcome.Reason.OVERLOADED));
+
+        @Override
+        public boolean isRefused() {
+            return true;
+        }
+
+        @Override
+        public Result await(long deadlineNs) {
+            return why;
+        }
+    }
+
     /** What became of an attempt, as far as its node could tell. */
     sealed interface Result {
         /** It was executed, now or before, or the state machine itself says why not. */

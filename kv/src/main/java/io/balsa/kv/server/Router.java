@@ -26,6 +26,9 @@ final class Router {
     private final KvStateMachine machine;
     private final Upstreams upstreams;
     private final GrowthGate gate;
+    private final LevelGate levels;
+    private final Trials trials;
+    private final KeyWaiters waiters = new KeyWaiters();
     private volatile Seen seen;
     private volatile boolean usersAreConfirmed = true;
 
@@ -34,6 +37,17 @@ final class Router {
         this.machine = machine;
         this.upstreams = upstreams;
         this.gate = new GrowthGate(machine);
+        this.levels = new LevelGate(machine, this::recentStatus);
+        this.trials = new Trials(machine, gate);
+        machine.listen(waiters);
+    }
+
+    LevelGate levels() {
+        return levels;
+    }
+
+    KeyWaiters waiters() {
+        return waiters;
     }
 
     /** Which writes there is memory for, on this node and those it leads. */
@@ -52,12 +66,12 @@ final class Router {
 
     /** The replica in this process, whether it leads or not. */
     Route local(ConnectionReads reads) {
-        return new LocalRoute(replica, machine, gate, null, reads, this::usersAreConfirmed);
+        return local(reads, null);
     }
 
     /** Likewise, for a thread that must not wait. */
     Route local(ConnectionReads reads, SharedReads shared) {
-        return new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed);
+        return new TrialRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), trials);
     }
 
     /** Whether the replica in this process serves such a batch, as far as this is known without asking it. */

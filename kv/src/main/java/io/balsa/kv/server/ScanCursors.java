@@ -2,40 +2,53 @@ package io.balsa.kv.server;
 
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
- * Where the SCANs through this node stand: each cursor names the last key it gave. Kept here and bounded, oldest out
- * first, since a RESP cursor is a number. For any thread.
+ * Keeps where the SCANs through this node stand: each cursor names the last key it gave, since a RESP cursor is a
+ * number. A walk takes one place however long it is. The cursors it has left stay for a while in places of their
+ * own, so that a step can be repeated. For any thread.
  */
 final class ScanCursors {
-    private final Map<Long, byte[]> lastKeys;
+    private final SequencedMap<Long, byte[]> current = new LinkedHashMap<>();
+    private final SequencedMap<Long, byte[]> left = new LinkedHashMap<>();
+    private final int capacity;
+    private final long maxBytes;
     /** Starts anywhere, so that a cursor of an earlier run of this node is not taken for one of this run. */
     private long next = new SecureRandom().nextLong(1, 1L << 52);
     private long bytes;
 
+    /** Keeps {@code capacity} walks, and as many cursors that were left. */
     ScanCursors(int capacity, long maxBytes) {
-        lastKeys = new LinkedHashMap<>() {
-            private static final long serialVersionUID = 1L;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Long, byte[]> eldest) {
-                final boolean full = size() > capacity || bytes > maxBytes;
-                bytes -= full ? eldest.getValue().length : 0;
-                return full;
-            }
-        };
+        this.capacity = capacity;
+        this.maxBytes = maxBytes;
     }
 
     synchronized long remember(byte[] lastKey) {
         bytes += lastKey.length;
-        lastKeys.put(next, lastKey);
+        current.put(next, lastKey);
+        trim(left);
+        trim(current);
         return next++;
     }
 
-    /** Stays valid until it is pushed out, so that a step can be repeated. */
+    /** Notes that the step from this cursor was answered. */
+    synchronized void leave(long cursor) {
+        final byte[] lastKey = current.remove(cursor);
+        if (lastKey != null) {
+            left.put(cursor, lastKey);
+            trim(left);
+        }
+    }
+
+    private void trim(SequencedMap<Long, byte[]> cursors) {
+        while (!cursors.isEmpty() && (cursors.size() > capacity || bytes > maxBytes)) {
+            bytes -= cursors.pollFirstEntry().getValue().length;
+        }
+    }
+
     synchronized Optional<byte[]> lastKey(long cursor) {
-        return Optional.ofNullable(lastKeys.get(cursor));
+        return Optional.ofNullable(current.getOrDefault(cursor, left.get(cursor)));
     }
 }

@@ -1,8 +1,11 @@
 package io.balsa.kv.server;
 
+import java.util.function.UnaryOperator;
+
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
+import io.balsa.kv.store.Command;
 
 /** One request of a pipeline on its way to an answer. */
 final class Slot {
@@ -20,6 +23,8 @@ final class Slot {
     Route.Attempt attempt;
     /** The answer, once known. */
     KvReply reply;
+    /** Makes the client's reply of the answer, in the order of the connection; null where they are the same. */
+    UnaryOperator<KvReply> shown;
 
     private Slot(Call call, boolean numberedHere) {
         this.call = call;
@@ -44,6 +49,22 @@ final class Slot {
         return slot;
     }
 
+    Slot shownAs(UnaryOperator<KvReply> how) {
+        shown = how;
+        return this;
+    }
+
+    /** Tells whether the leader runs it on a view, which has to show the writes before it. */
+    boolean runsAtLeader() {
+        return call instanceof Call.Update update && update.command().runsAtLeader();
+    }
+
+    /** Tells whether it may keep a thread busy for long, which the loop of many connections must not be. */
+    boolean takesTime() {
+        return call instanceof Call.Range || runsAtLeader()
+            || (call instanceof Call.Point(Command command) && command.isOfLevel2() && command.name().equals("KEYS"));
+    }
+
     /** Trying these twice does no harm: nothing is read from a log entry, and a session too many expires. */
     boolean isHarmless() {
         return call instanceof Call.Look || call instanceof Call.OpenSession;
@@ -51,6 +72,9 @@ final class Slot {
 
     /** Whether the log keeps this behind the write submitted before it, whatever becomes of either. */
     boolean mayFollow(Slot write) {
+        if (write != null && (runsAtLeader() || write.runsAtLeader())) {
+            return false;
+        }
         return write == null || isHarmless()
             || (call instanceof Call.Update && write.call instanceof Call.Update && client == write.client);
     }

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
@@ -12,11 +14,50 @@ import io.balsa.kv.wire.OpCode;
  * One operation on the store.
  *
  * @param arguments keys and values as {@link OpCode} says; never changed
- * @param number    what INCRBY adds; else 0
+ * @param number    what INCRBY adds, or the {@link Needs} of a command of level 2; else 0
  */
 public record Command(OpCode op, List<byte[]> arguments, long number) {
     public Command(OpCode op, List<byte[]> arguments) {
         this(op, arguments, 0);
+    }
+
+    /**
+     * Makes a command of level 2 from a request, name first.
+     *
+     * @throws CommandException when the words are no such command
+     */
+    public static Command call(List<byte[]> words) {
+        return new Command(OpCode.CALL, List.copyOf(words), Needs.of(words));
+    }
+
+    /** Returns the name that a client knows it by. */
+    public String name() {
+        return switch (op) {
+            case CALL -> CommandTable.name(arguments.getFirst());
+            case TRANSACTION -> "EXEC";
+            case EFFECTS -> "EVAL";
+            default -> op.name();
+        };
+    }
+
+    /** Tells whether programs of level 1 would stop at it. */
+    public boolean isOfLevel2() {
+        return op == OpCode.CALL || op == OpCode.TRANSACTION || op == OpCode.EFFECTS;
+    }
+
+    /** Tells whether it has one of these {@link Needs}. */
+    public boolean needs(long bits) {
+        return isOfLevel2() && (number & bits) != 0;
+    }
+
+    /** Tells whether the leader runs it first, and the log gets its {@link Effects}. */
+    public boolean runsAtLeader() {
+        return needs(Needs.TRIAL);
+    }
+
+    /** Tells whether a view can answer it, without the log. */
+    public boolean isLook() {
+        return isRead() && op != OpCode.TRANSACTION && !needs(Needs.TIME | Needs.TRIAL);
     }
 
     byte[] key() {
@@ -41,8 +82,11 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
 
     /** The command as RESP spells it. */
     public List<byte[]> words() {
+        if (op == OpCode.CALL) {
+            return arguments;
+        }
         final List<byte[]> words = new ArrayList<>(arguments.size() + 2);
-        words.add(op.name().getBytes(StandardCharsets.US_ASCII));
+        words.add((op == OpCode.TRANSACTION ? Transaction.NAME : op.name()).getBytes(StandardCharsets.US_ASCII));
         words.addAll(arguments);
         if (op == OpCode.INCRBY) {
             words.add(Decimal.format(number));
@@ -51,13 +95,10 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     }
 
     public boolean isRead() {
-        return isRead(op);
-    }
-
-    static boolean isRead(OpCode op) {
         return switch (op) {
             case GET, EXISTS, STRLEN, MGET -> true;
             case SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL -> false;
+            case CALL, TRANSACTION, EFFECTS -> !needs(Needs.WRITE_RIGHT);
         };
     }
 }

@@ -49,7 +49,7 @@ final class EntryCheck {
         final int count = arguments.count();
         require(count <= Limits.ARGUMENTS && switch (operation()) {
             case EXISTS, MGET, DEL -> true;
-            case GET, STRLEN, INCRBY -> count >= 1;
+            case GET, STRLEN, INCRBY, CALL, TRANSACTION, EFFECTS -> count >= 1;
             case SET, APPEND, CASABSENT -> count >= 2;
             case CAS -> count >= 3;
             case MSET -> count % 2 == 0;
@@ -86,8 +86,12 @@ final class EntryCheck {
 
     private void require(boolean holds) {
         if (!holds) {
-            throw new IllegalStateException("entry " + index + " holds a damaged command; rebuild this node, or "
-                + "restore a backup if all nodes stop here");
+            throw damaged(index, null);
         }
+    }
+
+    static IllegalStateException damaged(long index, Exception cause) {
+        return new IllegalStateException("entry " + index + " holds a damaged command; rebuild this node, or "
+            + "restore a backup if all nodes stop here", cause);
     }
 }

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
+import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Value;
 import io.balsa.raft.spi.StateMachine;
 
 /**
@@ -26,6 +28,8 @@ import io.balsa.raft.spi.StateMachine;
  *             4  value                                     Bulk
  *             5  values  value ...                         Values
  *             6  bytes  bytes                              Failure: the code's name, the message
+ *             7  bytes                                     Real
+ *             8  shape  items  reply ...                   Many
  *
  *   bytes:    length  that many of them
  *   value:    0 for an absent one, else length + 1  that many bytes
@@ -34,24 +38,41 @@ import io.balsa.raft.spi.StateMachine;
  *   have their highest bit set
  * </pre>
  * That is format 1. Once the users were changed it is format 2, which has the users ({@link UsersFormat}) before the
- * sessions, and in each session its owner after the client.
+ * sessions, and in each session its owner after the client. Once the store knows the time it is format 3:
+ * <pre>
+ *   "BKV"  3  time  revision  horizon  removals  (keyDigest  revision) ...  then as above from "format" on, with
+ *
+ *   pair:     bytes  type  revision  expiry  parts  bytes ...      expiry 0: none; parts: see Value
+ * </pre>
  *
  * <p>What follows from this is left out: digests and sums are made anew. So are the bounds of {@link Sessions}, which
  * are the same on every node.
  */
-public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users) implements StateMachine.View {
+public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Removals removals)
+    implements StateMachine.View {
     private static final byte[] MAGIC = {'B', 'K', 'V'};
     private static final int FORMAT = 1;
     private static final int FORMAT_WITH_USERS = 2;
+    private static final int FORMAT_WITH_TIME = 3;
 
     /** A state that was read. */
-    record Restored(Sessions sessions, KvView view, Users users) {
+    record Restored(Sessions sessions, KvView view, Users users, Removals removals) {
+    }
+
+    /** Holds what precedes the sessions; {@code empty} has the time and the revision. */
+    private record Head(KvView empty, Removals removals, Users users) {
     }
 
     @Override
     public void writeTo(OutputStream stream) throws IOException {
         final SnapshotOutput out = new SnapshotOutput(stream);
         out.raw(MAGIC);
+        if (view.knowsTime()) {
+            out.number(FORMAT_WITH_TIME);
+            out.number(view.now());
+            out.number(view.revision());
+            removals.writeTo(out);
+        }
         if (users.isInitial()) {
             out.number(FORMAT);
         } else {
@@ -64,9 +85,22 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users) imp
             write(session, out);
         }
         out.number(view.map().size());
-        for (final Map.Entry<byte[], byte[]> pair : view.map().entrySet()) {
+        for (final Map.Entry<byte[], Item> pair : view.map().entrySet()) {
             out.bytes(pair.getKey());
-            out.bytes(pair.getValue());
+            write(pair.getValue(), out);
+        }
+    }
+
+    private void write(Item item, SnapshotOutput out) throws IOException {
+        final Value value = item.value();
+        if (view.knowsTime()) {
+            out.number(value.type().id());
+            out.number(item.revision());
+            out.number(item.expiresAt() == Keyspace.NEVER ? 0 : item.expiresAt());
+            out.number(value.partCount());
+        }
+        for (final byte[] part : value.parts()) {
+            out.bytes(part);
         }
     }
 
@@ -94,32 +128,44 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users) imp
     static Restored read(InputStream stream, Sessions.Bounds bounds, ObjLongConsumer<Sessions> onGrowth)
         throws IOException {
         final SnapshotInput in = new SnapshotInput(stream);
-        final Users users = readUsers(in);
-        final Sessions sessions = readSessions(in, bounds, users);
-        final SnapshotPairs pairs = new SnapshotPairs(in, in.count("pairs", Integer.MAX_VALUE),
+        final Head head = readHead(in);
+        final Sessions sessions = readSessions(in, bounds, head.users);
+        final SnapshotPairs pairs = new SnapshotPairs(in, head.empty, in.count("pairs", Integer.MAX_VALUE),
             bytes -> onGrowth.accept(sessions, bytes));
         final KvView view = pairs.read();
         in.requireEnd();
-        return new Restored(sessions, view, users);
+        return new Restored(sessions, view, head.users, head.removals);
     }
 
     /** Reads to the end of {@code stream} as {@link #read} does, and keeps no pair. */
     public static Counts count(InputStream stream, Sessions.Bounds bounds) throws IOException {
         final SnapshotInput in = new SnapshotInput(stream);
-        final Users users = readUsers(in);
-        final Sessions sessions = readSessions(in, bounds, users);
+        final Head head = readHead(in);
+        final Sessions sessions = readSessions(in, bounds, head.users);
         final int keys = in.count("pairs", Integer.MAX_VALUE);
-        final long digest = new SnapshotPairs(in, keys, bytes -> {}).skim();
+        final KvView sums = new SnapshotPairs(in, head.empty, keys, bytes -> {}).skim();
         in.requireEnd();
-        return new Counts(sessions.size(), keys, KvStateMachine.stateHash(digest, sessions.digest(), users));
+        return new Counts(sessions.size(), keys,
+            KvStateMachine.stateHash(sums, head.removals, sessions.digest(), head.users));
     }
 
-    private static Users readUsers(SnapshotInput in) throws IOException {
+    private static Head readHead(SnapshotInput in) throws IOException {
         in.requireRaw(MAGIC);
         final long format = in.number();
+        if (format != FORMAT_WITH_TIME) {
+            return new Head(KvView.EMPTY, new Removals(), readUsers(in, format));
+        }
+        final KvView empty = KvView.EMPTY.at(in.number()).cleared(in.number());
+        if (empty.now() <= 0) {
+            throw in.damaged("its time is " + empty.now());
+        }
+        return new Head(empty, Removals.read(in), readUsers(in, in.number()));
+    }
+
+    private static Users readUsers(SnapshotInput in, long format) throws IOException {
         if (format != FORMAT && format != FORMAT_WITH_USERS) {
             throw new MalformedStateException("the snapshot is in format " + format
-                + ", this version reads formats up to " + FORMAT_WITH_USERS
+                + ", this version reads formats up to " + FORMAT_WITH_TIME
                 + "; upgrade this node");
         }
         return format == FORMAT ? Users.INITIAL : UsersFormat.read(in);

@@ -4,16 +4,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.balsa.kv.data.Decimal;
+import io.balsa.kv.command.CommandException;
 import io.balsa.kv.data.Digest;
-import io.balsa.kv.data.HeapCost;
 import io.balsa.kv.data.KvReply;
-import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.AsUserDecoder;
 import io.balsa.kv.wire.ChangeUsersDecoder;
 import io.balsa.kv.wire.CloseSessionDecoder;
@@ -22,17 +20,21 @@ import io.balsa.kv.wire.MessageHeaderDecoder;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.kv.wire.OpenSessionDecoder;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The replicated key/value store: an ordered map from bytes to bytes, changed by the commands of kv.xml, each executed
+ * The replicated key/value store: an ordered map from keys to items, changed by the commands of kv.xml, each executed
  * once per session and sequence number ({@link Sessions}). Deterministic: the same log gives the same replies.
  *
  * <p>{@link #apply} belongs to one thread at a time; {@link #view} may be taken by any.
  */
-public final class KvStateMachine implements StateMachine<KvReply> {
-    private static final byte[] NO_BYTES = {};
+public final class KvStateMachine implements StateMachine<KvReply>, Timed {
+    /** How many expired keys one time entry removes; the others count as absent, and ask for the next entry. */
+    static final int EXPIRIES_AT_ONCE = 500;
+    /** No node proposes such a command. Executed, it would leave a state that the snapshots of level 1 cannot hold. */
+    private static final KvReply BEFORE_TIME = KvReply.Failure.error("the group knows no time yet; not executed");
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final CloseSessionDecoder close = new CloseSessionDecoder();
@@ -42,7 +44,9 @@ public final class KvStateMachine implements StateMachine<KvReply> {
     private final Sessions.Bounds bounds;
     private final HeapShare share;
     private final AtomicLong stateBytes = new AtomicLong();
+    private final List<StoreListener> listeners = new CopyOnWriteArrayList<>();
     Sessions sessions;
+    private Removals removals = new Removals();
     private volatile KvView view = KvView.EMPTY;
     private volatile Users users = Users.INITIAL;
     private volatile int sessionCount;
@@ -97,6 +101,34 @@ public final class KvStateMachine implements StateMachine<KvReply> {
         return reply;
     }
 
+    @Override
+    public void onTime(long index, long millis) {
+        final Draft draft = new Draft(view.at(millis), index, index);
+        draft.removeExpired(EXPIRIES_AT_ONCE);
+        take(index, draft.view(), draft.events());
+        count();
+    }
+
+    @Override
+    public long now() {
+        return view.now();
+    }
+
+    /** Asks for the first time at once: that entry shows every node that the group is at level 2. */
+    @Override
+    public long wakeAt() {
+        final KvView keys = view;
+        if (!keys.knowsTime()) {
+            return 1;
+        }
+        return keys.expiries().isEmpty() ? NEVER : Math.max(keys.now() + 1, keys.expiries().first().at());
+    }
+
+    /** Adds a listener. Any thread. */
+    public void listen(StoreListener listener) {
+        listeners.add(listener);
+    }
+
     private static long keptBytes(SnapshotUnderWay written) {
         return written == null ? 0 : written.keptBytes();
     }
@@ -119,7 +151,7 @@ public final class KvStateMachine implements StateMachine<KvReply> {
     private KvReply execute(long index, DirectBuffer command, int offset, Caller caller) {
         header.wrap(command, offset);
         return switch (header.templateId()) {
-            case ExecuteDecoder.TEMPLATE_ID -> applyExecute(command, offset, caller);
+            case ExecuteDecoder.TEMPLATE_ID -> applyExecute(index, command, offset, caller);
             case OpenSessionDecoder.TEMPLATE_ID -> users.allowsSessions(caller)
                 ? counted(sessions.open(index, caller.owner())) : users.refusal(caller, Right.WRITE, "BALSA.OPEN");
             case CloseSessionDecoder.TEMPLATE_ID -> users.allowsSessions(caller)
@@ -150,10 +182,13 @@ public final class KvStateMachine implements StateMachine<KvReply> {
     /** Kept up to date by every command, whose cost it shares: what a command touches is digested, nothing else. */
     @Override
     public long stateHash() {
-        return stateHash(view.digest(), sessions.digest(), users);
+        return stateHash(view, removals, sessions.digest(), users);
     }
 
-    static long stateHash(long pairs, long sessions, Users users) {
+    /** Users and time count from the entries on that bring them, so a state of level 1 has the hash it always had. */
+    static long stateHash(KvView view, Removals removals, long sessions, Users users) {
+        final long pairs = !view.knowsTime() ? view.digest()
+            : Digest.of(Digest.of(view.digest(), removals.digest()), Digest.of(view.now(), view.revision()));
         final long data = Digest.of(pairs, sessions);
         final long digest = users.isInitial() ? data : Digest.of(data, users.digest());
         return digest == NO_HASH ? 1 : digest;
@@ -162,7 +197,8 @@ public final class KvStateMachine implements StateMachine<KvReply> {
     /** O(1): the pairs are a persistent map, and the sessions are copied as they change. */
     @Override
     public Optional<View> freeze() {
-        final SnapshotUnderWay written = new SnapshotUnderWay(new KvSnapshot(sessions.freeze(), view, users));
+        final SnapshotUnderWay written =
+            new SnapshotUnderWay(new KvSnapshot(sessions.freeze(), view, users, new Removals(removals)));
         snapshot = new WeakReference<>(written);
         return Optional.of(written);
     }
@@ -176,9 +212,11 @@ public final class KvStateMachine implements StateMachine<KvReply> {
         final KvSnapshot.Restored restored = KvSnapshot.read(state, bounds, this::makeRoomFor);
         sessions = restored.sessions();
         users = restored.users();
+        removals = restored.removals();
         view = restored.view();
         sessionCount = sessions.size();
         count();
+        listeners.forEach(StoreListener::restored);
     }
 
     private void makeRoomFor(Sessions restored, long pairBytes) {
@@ -199,19 +237,22 @@ public final class KvStateMachine implements StateMachine<KvReply> {
         return reply;
     }
 
-    private KvReply applyExecute(DirectBuffer buffer, int offset, Caller caller) {
+    private KvReply applyExecute(long index, DirectBuffer buffer, int offset, Caller caller) {
         execute.wrapAndApplyHeader(buffer, offset, header);
-        final Right needed = Right.of(execute.op());
-        if (!users.allows(caller, needed)) {
-            return users.refusal(caller, needed, execute.op().name());
+        final Command command = decoded();
+        final KvReply refusal = users.refusal(caller, command);
+        if (refusal != null) {
+            return refusal;
         }
         final KvReply earlier =
             sessions.admit(execute.client(), caller.owner(), execute.sequence(), execute.acknowledged());
         if (earlier != null) {
             return earlier;
         }
-        final KvReply reply = execute(decoded());
-        sessions.executed(reply);
+        final KvReply reply = execute(index, command);
+        if (!Effects.OUTDATED.equals(reply)) {
+            sessions.executed(reply);
+        }
         return reply;
     }
 
@@ -228,86 +269,61 @@ public final class KvStateMachine implements StateMachine<KvReply> {
         return new Command(op, arguments, number);
     }
 
-    private KvReply execute(Command command) {
-        final List<byte[]> arguments = command.arguments();
-        return switch (command.op()) {
-            case GET, EXISTS, STRLEN, MGET -> view.read(command);
-            case SET -> set(command.key(), arguments.get(1));
-            case APPEND -> append(command.key(), arguments.get(1));
-            case DEL -> delete(arguments);
-            case CAS -> compareAndSet(command.key(), arguments.get(1), arguments.get(2));
-            case CASABSENT -> compareAndSet(command.key(), null, arguments.get(1));
-            case INCRBY -> increment(command.key(), command.number());
-            case MSET -> setAll(arguments);
-            case NULL_VAL -> throw new IllegalStateException(
-                "an operation that this version does not know; upgrade this node");
-        };
+    private KvReply execute(long index, Command command) {
+        if (command.isOfLevel2() && !view.knowsTime()) {
+            return BEFORE_TIME;
+        }
+        try {
+            if (command.op() == OpCode.EFFECTS) {
+                return execute(index, Effects.of(command.arguments()));
+            }
+            if (command.op() == OpCode.TRANSACTION
+                && !removals.areUntouched(Transaction.of(command.arguments()).watched(), view)) {
+                return KvReply.Many.ABSENT;
+            }
+        } catch (IOException | CommandException e) {
+            throw EntryCheck.damaged(index, e);
+        }
+        final Draft draft = new Draft(view, index, index);
+        final KvReply reply = new Execution(draft).run(command);
+        take(index, draft.view(), draft.events());
+        return reply;
     }
 
-    /** Returns the pairs with another value for a key, or with none. Every change goes through here. */
-    private KvView change(KvView before, byte[] key, byte[] value) {
+    private KvReply execute(long index, Effects effects) {
+        if (!removals.areUntouched(effects.watched(), view)) {
+            return KvReply.Many.ABSENT;
+        }
+        if (!effects.holdAt(view)) {
+            return Effects.OUTDATED;
+        }
+        final Draft draft = new Draft(effects.time() == Effects.ANY ? view : view.at(effects.time()), index, index);
+        effects.writes().forEach(new Execution(draft)::call);
+        take(index, draft.view().at(view.now()), draft.events());
+        return effects.reply();
+    }
+
+    /** Makes a draft the state, at once: a reader sees all of an entry or none of it. */
+    private void take(long index, KvView after, List<Draft.Event> events) {
+        final KvView before = view;
+        view = after;
         final SnapshotUnderWay written = snapshot.get();
         if (written != null) {
-            written.replaces(key, before.map().get(key), HeapCost.HERE);
+            written.keeps(before, events);
         }
-        return value == null ? before.without(key) : before.with(key, value);
-    }
-
-    private KvReply set(byte[] key, byte[] value) {
-        view = change(view, key, value);
-        return KvReply.Ok.OK;
-    }
-
-    private KvReply append(byte[] key, byte[] suffix) {
-        final byte[] old = view.map().getOrDefault(key, NO_BYTES);
-        if (old.length + suffix.length > Limits.VALUE_BYTES) {
-            return KvReply.Failure.error("the value would be " + (old.length + suffix.length)
-                + " bytes long, the limit is " + Limits.VALUE_BYTES);
+        for (final Draft.Event event : events) {
+            switch (event) {
+                case Draft.Replaced replaced -> {
+                    if (replaced.change() == Draft.Change.CREATED) {
+                        listeners.forEach(listener -> listener.created(replaced.key()));
+                    } else if (replaced.change() == Draft.Change.REMOVED && after.knowsTime()) {
+                        removals.add(replaced.key(), index);
+                    }
+                }
+                case Draft.Cleared cleared -> removals.addAll(index);
+                case Draft.Published(byte[] channel, byte[] message) ->
+                    listeners.forEach(listener -> listener.published(index, channel, message));
+            }
         }
-        final byte[] value = Arrays.copyOf(old, old.length + suffix.length);
-        System.arraycopy(suffix, 0, value, old.length, suffix.length);
-        view = change(view, key, value);
-        return new KvReply.Int(value.length);
-    }
-
-    private KvReply delete(List<byte[]> keys) {
-        final KvView before = view;
-        KvView after = before;
-        for (final byte[] key : keys) {
-            after = change(after, key, null);
-        }
-        view = after;
-        return new KvReply.Int(before.map().size() - after.map().size());
-    }
-
-    private KvReply compareAndSet(byte[] key, byte[] expected, byte[] value) {
-        if (!Arrays.equals(view.map().get(key), expected)) {
-            return KvReply.Int.ZERO;
-        }
-        view = change(view, key, value);
-        return KvReply.Int.ONE;
-    }
-
-    private KvReply increment(byte[] key, long delta) {
-        final byte[] old = view.map().get(key);
-        if (old != null && !Decimal.isNumber(old)) {
-            return KvReply.Failure.error("value is not an integer or out of range");
-        }
-        final long number = old == null ? 0 : Decimal.parse(old);
-        final long sum = number + delta;
-        if (((number ^ sum) & (delta ^ sum)) < 0) {
-            return KvReply.Failure.error("increment or decrement would overflow");
-        }
-        view = change(view, key, Decimal.format(sum));
-        return new KvReply.Int(sum);
-    }
-
-    private KvReply setAll(List<byte[]> keysAndValues) {
-        KvView after = view;
-        for (int i = 0; i < keysAndValues.size(); i += 2) {
-            after = change(after, keysAndValues.get(i), keysAndValues.get(i + 1));
-        }
-        view = after; // at once: a reader sees all of an MSET or none of it
-        return KvReply.Ok.OK;
     }
 }

@@ -2,29 +2,41 @@ package io.balsa.kv.store;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 
-import io.balsa.kv.data.Digest;
-import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
-import io.balsa.kv.wire.OpCode;
+import io.balsa.kv.data.StringValue;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
- * The store as it was at one moment; never changes, for any thread. Keys are ordered as unsigned bytes.
+ * Holds the keys as they were at one moment; never changes, for any thread. Keys are ordered as unsigned bytes.
  *
- * @param map       key to value, neither array ever changed
- * @param digest    of all of it: the sum of its pairs' digests
- * @param heapBytes what its pairs take on this JVM's heap
+ * @param map       also has the keys that have expired and wait to be removed
+ * @param expiries  the keys that expire, the earliest first
+ * @param digest    the sum of the items' digests
+ * @param heapBytes what the keys take on this JVM's heap
+ * @param now       the cluster time; 0 until the store is told one, which is at level 2
+ * @param revision  of the last change of any key
  */
-public record KvView(TreePMap<byte[], byte[]> map, long digest, long heapBytes) {
-    static final KvView EMPTY = new KvView(TreePMap.empty(Arrays::compareUnsigned), 0, 0);
-
+public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long digest, long heapBytes, long now,
+                     long revision) {
+    static final KvView EMPTY = new KvView(TreePMap.empty(Arrays::compareUnsigned),
+        TreePSet.empty(Comparator.comparingLong(Expiry::at).thenComparing(Expiry::key, Arrays::compareUnsigned)),
+        0, 0, 0, Item.FIRST_REVISION);
     /** Stands where a state was given up for another that is not whole yet: nothing may be read from it. */
-    static final KvView REPLACED = new KvView(TreePMap.empty(Arrays::compareUnsigned), 0, 0);
+    static final KvView REPLACED = EMPTY.at(0);
+
+    /** Says when a key expires. */
+    @SuppressWarnings("ArrayRecordComponent") // compared by the set's comparator
+    public record Expiry(long at, byte[] key) {
+    }
 
     /**
      * Holds keys of a range in their order.
@@ -34,16 +46,35 @@ public record KvView(TreePMap<byte[], byte[]> map, long digest, long heapBytes) 
     public record Range(List<byte[]> keys, boolean more) {
     }
 
+    /** Tells whether the store has a time, and with it revisions and the commands of level 2. */
+    public boolean knowsTime() {
+        return now != 0;
+    }
+
+    /** Returns the item of a key; null when it is absent or has expired. */
+    public Item item(byte[] key) {
+        final Item item = map.get(key);
+        return item == null || item.expiresAt() <= now ? null : item;
+    }
+
+    /** Returns the string of a key; null when it holds none. */
+    public byte[] string(byte[] key) {
+        final Item item = item(key);
+        return item != null && item.value() instanceof StringValue string ? string.bytes() : null;
+    }
+
+    /** Returns the revision of a key; 0 when it is absent. */
+    public long revision(byte[] key) {
+        final Item item = item(key);
+        return item == null ? 0 : item.revision();
+    }
+
     /** Answers a command that only reads. */
     public KvReply read(Command command) {
-        return switch (command.op()) {
-            case GET -> get(command.key());
-            case STRLEN -> strlen(command.key());
-            case EXISTS -> exists(command.arguments());
-            case MGET -> mget(command.arguments());
-            case SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL ->
-                throw new IllegalArgumentException(command.op() + " does not only read");
-        };
+        if (!command.isRead()) {
+            throw new IllegalArgumentException(command.name() + " does not only read");
+        }
+        return new Execution(Draft.aside(this, ThreadLocalRandom.current().nextLong())).run(command);
     }
 
     /**
@@ -55,9 +86,13 @@ public record KvView(TreePMap<byte[], byte[]> map, long digest, long heapBytes) 
         final boolean resumes = after != null && Arrays.compareUnsigned(after, prefix) >= 0;
         final List<byte[]> keys = new ArrayList<>();
         int bytes = 0;
-        for (final byte[] key : map.tailMap(resumes ? after : prefix, !resumes).keySet()) {
+        for (final Map.Entry<byte[], Item> pair : map.tailMap(resumes ? after : prefix, !resumes).entrySet()) {
+            final byte[] key = pair.getKey();
             if (!startsWith(key, prefix)) {
                 break;
+            }
+            if (pair.getValue().expiresAt() <= now) {
+                continue;
             }
             bytes += key.length;
             if (keys.size() == limit || (bytes > Limits.RANGE_BYTES && !keys.isEmpty())) {
@@ -68,60 +103,40 @@ public record KvView(TreePMap<byte[], byte[]> map, long digest, long heapBytes) 
         return new Range(keys, false);
     }
 
-    private KvReply get(byte[] key) {
-        final byte[] value = map.get(key);
-        return value == null ? KvReply.Bulk.ABSENT : new KvReply.Bulk(value);
-    }
-
-    private KvReply strlen(byte[] key) {
-        final byte[] value = map.get(key);
-        return value == null ? KvReply.Int.ZERO : new KvReply.Int(value.length);
-    }
-
-    private KvReply exists(List<byte[]> keys) {
-        long found = 0;
-        for (final byte[] key : keys) {
-            found += map.containsKey(key) ? 1 : 0;
-        }
-        return new KvReply.Int(found);
-    }
-
-    private KvReply mget(List<byte[]> keys) {
-        final List<byte[]> values = new ArrayList<>(keys.size());
-        long bytes = 0;
-        for (final byte[] key : keys) {
-            final byte[] value = map.get(key);
-            bytes += value == null ? 0 : value.length;
-            values.add(value);
-        }
-        if (bytes > Limits.REPLY_BYTES) {
-            return KvReply.Failure.error("the values are " + bytes + " bytes, the limit for one reply is "
-                + Limits.REPLY_BYTES + "; ask for fewer keys");
-        }
-        return new KvReply.Values(values);
-    }
-
     private static boolean startsWith(byte[] key, byte[] prefix) {
         return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
+    /** Returns the same keys at another time. */
+    KvView at(long millis) {
+        return new KvView(map, expiries, digest, heapBytes, millis, revision);
+    }
+
+    /** Returns the view in which a key has {@code item} in place of {@code old}; either may be null. */
+    KvView replace(byte[] key, Item old, Item item, long newRevision) {
+        final long oldExpiry = old == null ? Keyspace.NEVER : old.expiresAt();
+        final long expiry = item == null ? Keyspace.NEVER : item.expiresAt();
+        TreePSet<Expiry> due = expiries;
+        if (expiry != oldExpiry) {
+            due = oldExpiry == Keyspace.NEVER ? due : due.minus(new Expiry(oldExpiry, key));
+            due = expiry == Keyspace.NEVER ? due : due.plus(new Expiry(expiry, key));
+        }
+        return new KvView(item == null ? map.minus(key) : map.plus(key, item), due,
+            digest - (old == null ? 0 : old.digest(key)) + (item == null ? 0 : item.digest(key)),
+            heapBytes - (old == null ? 0 : old.heapBytes(key)) + (item == null ? 0 : item.heapBytes(key)),
+            now, newRevision);
+    }
+
     KvView with(byte[] key, byte[] value) {
-        final byte[] old = map.get(key);
-        return new KvView(map.plus(key, value), digest - digest(key, old) + Digest.of(key, value),
-            heapBytes - heapBytes(key, old) + heapBytes(key, value));
+        return replace(key, map.get(key), new Item.Plain(value, revision), revision);
     }
 
     KvView without(byte[] key) {
-        final byte[] old = map.get(key);
-        return new KvView(map.minus(key), digest - digest(key, old), heapBytes - heapBytes(key, old));
+        return replace(key, map.get(key), null, revision);
     }
 
-    private static long digest(byte[] key, byte[] value) {
-        return value == null ? 0 : Digest.of(key, value);
-    }
-
-    private static long heapBytes(byte[] key, byte[] value) {
-        return value == null ? 0 : HeapCost.HERE.pair(key, value);
+    KvView cleared(long newRevision) {
+        return new KvView(EMPTY.map, EMPTY.expiries, 0, 0, now, newRevision);
     }
 
     /** Whether this stands for a state that is not whole yet, and answers nothing. */
@@ -130,74 +145,35 @@ public record KvView(TreePMap<byte[], byte[]> map, long digest, long heapBytes) 
         return this == REPLACED;
     }
 
-    /** How long the values are that this command would be answered with. */
-    public long replyBytes(Command command) {
-        return switch (command.op()) {
-            case GET, MGET -> {
-                long bytes = 0;
-                for (final byte[] key : command.arguments()) {
-                    final byte[] value = map.get(key);
-                    bytes += value == null ? 0 : value.length;
-                }
-                yield bytes;
-            }
-            case EXISTS, STRLEN, SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL -> 0;
-        };
-    }
-
-    /** At least what {@link #growth} finds in any state, and found without a look at it. */
-    public static long growthAtMost(Command command) {
-        return EMPTY.growth(command) + (command.op() == OpCode.APPEND ? HeapCost.HERE.regionBytes() : 0);
-    }
-
-    /** How many bytes more the state would take if this command were executed now; 0 where it would not grow. */
-    public long growth(Command command) {
-        final List<byte[]> arguments = command.arguments();
-        return Math.max(0, switch (command.op()) {
-            case GET, EXISTS, STRLEN, MGET, DEL, NULL_VAL -> 0;
-            case SET, CASABSENT -> growth(command.key(), arguments.get(1).length);
-            case CAS -> growth(command.key(), arguments.get(2).length);
-            case INCRBY -> map.containsKey(command.key()) ? 0 : growth(command.key(), Long.BYTES);
-            case APPEND -> {
-                final byte[] old = map.get(command.key());
-                yield growth(command.key(), (old == null ? 0 : old.length) + arguments.get(1).length);
-            }
-            case MSET -> {
-                long sum = 0;
-                for (int i = 0; i < arguments.size(); i += 2) {
-                    sum += growth(arguments.get(i), arguments.get(i + 1).length);
-                }
-                yield sum;
-            }
-        });
-    }
-
-    private long growth(byte[] key, int valueLength) {
-        return HeapCost.HERE.pair(key.length, valueLength) - heapBytes(key, map.get(key));
-    }
-
-    /** Two views are equal when they hold the same bytes under the same keys. */
+    /** Two views are equal when they hold the same items under the same keys. */
     @Override
     public boolean equals(Object other) {
         if (!(other instanceof KvView view) || view.map.size() != map.size()) {
             return false;
         }
-        final Iterator<Map.Entry<byte[], byte[]>> theirs = view.map.entrySet().iterator();
-        for (final Map.Entry<byte[], byte[]> ours : map.entrySet()) {
-            final Map.Entry<byte[], byte[]> their = theirs.next();
-            if (!Arrays.equals(ours.getKey(), their.getKey()) || !Arrays.equals(ours.getValue(), their.getValue())) {
+        final Iterator<Map.Entry<byte[], Item>> theirs = view.map.entrySet().iterator();
+        for (final Map.Entry<byte[], Item> ours : map.entrySet()) {
+            final Map.Entry<byte[], Item> their = theirs.next();
+            if (!Arrays.equals(ours.getKey(), their.getKey()) || !areEqual(ours.getValue(), their.getValue())) {
                 return false;
             }
         }
         return true;
     }
 
+    private static boolean areEqual(Item one, Item other) {
+        final Iterator<byte[]> theirs = other.value().parts().iterator();
+        for (final byte[] part : one.value().parts()) {
+            if (!theirs.hasNext() || !Arrays.equals(part, theirs.next())) {
+                return false;
+            }
+        }
+        return !theirs.hasNext() && one.value().type() == other.value().type() && one.revision() == other.revision()
+            && one.expiresAt() == other.expiresAt();
+    }
+
     @Override
     public int hashCode() {
-        int hash = 1;
-        for (final Map.Entry<byte[], byte[]> entry : map.entrySet()) {
-            hash = 31 * hash + 31 * Arrays.hashCode(entry.getKey()) + Arrays.hashCode(entry.getValue());
-        }
-        return hash;
+        return Long.hashCode(digest);
     }
 }

@@ -2,8 +2,6 @@ package io.balsa.kv.store;
 
 import java.util.Locale;
 
-import io.balsa.kv.wire.OpCode;
-
 /** Names what a user may do. The names are Redis' command categories; none includes another. */
 public enum Right {
     READ(1), WRITE(2), ADMIN(4);
@@ -13,15 +11,6 @@ public enum Right {
 
     Right(int bit) {
         this.bit = bit;
-    }
-
-    /** Returns the right that an operation needs. */
-    public static Right of(Command command) {
-        return of(command.op());
-    }
-
-    static Right of(OpCode op) {
-        return Command.isRead(op) ? READ : WRITE;
     }
 
     /** Returns the name as ACL rules spell it. */

@@ -70,6 +70,18 @@ final class SnapshotInput {
         return raw(count("bytes in a row", Limits.COMMAND_BYTES));
     }
 
+    /** Reads a count, which is at least 1, and that many strings of bytes. */
+    List<byte[]> parts() throws IOException {
+        final List<byte[]> parts = new ArrayList<>(1);
+        for (int left = count("parts", Integer.MAX_VALUE); left > 0; left--) {
+            parts.add(bytes());
+        }
+        if (parts.isEmpty()) {
+            throw damaged("a value has no parts");
+        }
+        return parts;
+    }
+
     KvReply reply() throws IOException {
         return reply(0);
     }
@@ -126,7 +138,7 @@ final class SnapshotInput {
     }
 
     private byte[] value() throws IOException {
-        final int lengthPlusOne = count("bytes in a row", Limits.COMMAND_BYTES + 1);
+        final int lengthPlusOne = count("bytes in a row", Limits.REPLY_BYTES + 1);
         return lengthPlusOne == 0 ? null : raw(lengthPlusOne - 1);
     }
 
@@ -140,7 +152,7 @@ final class SnapshotInput {
     }
 
     private String text() throws IOException {
-        return new String(bytes(), StandardCharsets.UTF_8);
+        return new String(raw(count("bytes in a row", Limits.REPLY_BYTES)), StandardCharsets.UTF_8);
     }
 
     private byte[] raw(int length) throws IOException {

@@ -1,7 +1,9 @@
 package io.balsa.kv.store;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 import io.balsa.kv.data.KvReply;
@@ -12,6 +14,22 @@ final class SnapshotOutput {
 
     SnapshotOutput(OutputStream out) {
         this.out = out;
+    }
+
+    /** Writes some words. */
+    @FunctionalInterface
+    interface Words {
+        void writeTo(SnapshotOutput out) throws IOException;
+    }
+
+    static byte[] bytesOf(Words words) {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            words.writeTo(new SnapshotOutput(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException("an array takes every byte", e);
+        }
+        return bytes.toByteArray();
     }
 
     void raw(byte[] bytes) throws IOException {

@@ -13,26 +13,31 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.LongConsumer;
 
-import io.balsa.kv.data.Digest;
-import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.data.Value;
+import io.balsa.kv.data.ValueType;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * The pairs of a snapshot as they are read, in the shape of a sorted map, because that is what {@link TreePMap} can be
  * built from in one pass: a tree of n pairs with n steps, and no second copy of them. The map can be walked once.
  */
-final class SnapshotPairs extends AbstractMap<byte[], byte[]> implements SortedMap<byte[], byte[]> {
+final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap<byte[], Item> {
     private final SnapshotInput in;
+    private final KvView empty;
     private final int size;
+    private TreePSet<KvView.Expiry> expiries = KvView.EMPTY.expiries();
     private int read;
     private byte[] last;
     private long digest;
     private long heapBytes;
     private final LongConsumer onGrowth;
 
-    /** @param onGrowth is told after each pair what all of them take on the heap by now */
-    SnapshotPairs(SnapshotInput in, int size, LongConsumer onGrowth) {
+    /** Reads pairs of the time of {@code empty}, and tells {@code onGrowth} after each what all take on the heap. */
+    SnapshotPairs(SnapshotInput in, KvView empty, int size, LongConsumer onGrowth) {
         this.in = in;
+        this.empty = empty;
         this.size = size;
         this.onGrowth = onGrowth;
     }
@@ -40,26 +45,26 @@ final class SnapshotPairs extends AbstractMap<byte[], byte[]> implements SortedM
     /** All of them. */
     KvView read() throws IOException {
         try {
-            final TreePMap<byte[], byte[]> map = TreePMap.fromSortedMap(this);
-            return new KvView(map, digest, heapBytes);
+            final TreePMap<byte[], Item> map = TreePMap.fromSortedMap(this);
+            return new KvView(map, expiries, digest, heapBytes, empty.now(), empty.revision());
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    /** Reads all of them and keeps none. @return their digest */
-    long skim() throws IOException {
+    /** Reads all of them and keeps none. Returns a view without keys that has their sums. */
+    KvView skim() throws IOException {
         while (read < size) {
             readNext();
         }
-        return digest;
+        return new KvView(empty.map(), expiries, digest, heapBytes, empty.now(), empty.revision());
     }
 
     @Override
-    public Set<Entry<byte[], byte[]>> entrySet() {
+    public Set<Entry<byte[], Item>> entrySet() {
         return new AbstractSet<>() {
             @Override
-            public Iterator<Entry<byte[], byte[]>> iterator() {
+            public Iterator<Entry<byte[], Item>> iterator() {
                 return new Walk();
             }
 
@@ -75,33 +80,53 @@ final class SnapshotPairs extends AbstractMap<byte[], byte[]> implements SortedM
         return KvView.EMPTY.map().comparator();
     }
 
-    private Entry<byte[], byte[]> readNext() throws IOException {
+    private Entry<byte[], Item> readNext() throws IOException {
         final byte[] key = in.bytes();
         if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
             throw in.damaged("a key does not come after the one before it");
         }
-        final byte[] value = in.bytes();
+        final Item item = empty.knowsTime() ? readItem() : new Item.Plain(in.bytes(), Item.FIRST_REVISION);
         read++;
         last = key;
-        digest += Digest.of(key, value);
-        heapBytes += HeapCost.HERE.pair(key, value);
+        digest += item.digest(key);
+        heapBytes += item.heapBytes(key);
         onGrowth.accept(heapBytes);
-        return Map.entry(key, value);
+        return Map.entry(key, item);
     }
 
-    private final class Walk implements Iterator<Entry<byte[], byte[]>> {
+    private Item readItem() throws IOException {
+        final long id = in.number();
+        final long revision = in.number();
+        final long expiry = in.number();
+        for (final ValueType type : ValueType.values()) {
+            if (type.id() == id) {
+                try {
+                    return Item.of(Value.of(type, in.parts()), revision, expiry == 0 ? Keyspace.NEVER : expiry);
+                } catch (IllegalArgumentException e) {
+                    throw in.damaged(e.getMessage());
+                }
+            }
+        }
+        throw in.damaged("there is no value of type " + id);
+    }
+
+    private final class Walk implements Iterator<Entry<byte[], Item>> {
         @Override
         public boolean hasNext() {
             return read < size;
         }
 
         @Override
-        public Entry<byte[], byte[]> next() {
+        public Entry<byte[], Item> next() {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
             try {
-                return readNext();
+                final Entry<byte[], Item> pair = readNext();
+                if (pair.getValue().expiresAt() != Keyspace.NEVER) {
+                    expiries = expiries.plus(new KvView.Expiry(pair.getValue().expiresAt(), pair.getKey()));
+                }
+                return pair;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -109,17 +134,17 @@ final class SnapshotPairs extends AbstractMap<byte[], byte[]> implements SortedM
     }
 
     @Override
-    public SortedMap<byte[], byte[]> subMap(byte[] from, byte[] to) {
+    public SortedMap<byte[], Item> subMap(byte[] from, byte[] to) {
         throw onlyWalked();
     }
 
     @Override
-    public SortedMap<byte[], byte[]> headMap(byte[] to) {
+    public SortedMap<byte[], Item> headMap(byte[] to) {
         throw onlyWalked();
     }
 
     @Override
-    public SortedMap<byte[], byte[]> tailMap(byte[] from) {
+    public SortedMap<byte[], Item> tailMap(byte[] from) {
         throw onlyWalked();
     }
 

@@ -3,8 +3,12 @@ package io.balsa.kv.store;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.kv.data.Digest;
 import io.balsa.kv.data.HeapCost;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
@@ -14,6 +18,11 @@ import io.balsa.raft.spi.StorageException;
  * heap: another snapshot can be written later.
  */
 final class SnapshotUnderWay implements StateMachine.View {
+    /** A smaller collection counts as a whole at its first change. */
+    private static final int MANY_PARTS = 64;
+
+    /** By the digest of its key, an estimate of the bytes that a large collection still shares with the state. */
+    private final Map<Long, Long> stillShared = new HashMap<>();
     private volatile KvSnapshot state;
     private volatile boolean givenUp;
     private final AtomicLong keptBytes = new AtomicLong();
@@ -37,20 +46,44 @@ final class SnapshotUnderWay implements StateMachine.View {
         }
     }
 
-    /** A pair is about to be replaced or removed. The applying thread. */
-    @SuppressWarnings("ReferenceEquality") // an equal array of the present state is another one
-    void replaces(byte[] key, byte[] value, HeapCost cost) {
+    /** Counts what an entry has replaced of the view {@code before}. The applying thread. */
+    void keeps(KvView before, List<Draft.Event> events) {
         final KvSnapshot written = state;
-        if (written == null || value == null) {
+        if (written == null) {
             return;
         }
-        final int size = written.view().map().size();
-        // A change makes the nodes above it anew, of which a balanced tree has less than twice this many.
-        keptNodes = Math.min(size, keptNodes + Integer.SIZE - Integer.numberOfLeadingZeros(size));
-        if (written.view().map().get(key) == value) {
-            keptPairBytes += cost.pair(key, value) - cost.nodeBytes();
+        final KvView frozen = written.view();
+        for (final Draft.Event event : events) {
+            if (event instanceof Draft.Cleared) {
+                keptPairBytes = frozen.heapBytes();
+            } else if (event instanceof Draft.Replaced replaced && before.map().containsKey(replaced.key())) {
+                keptNodes = Math.min(frozen.map().size(), keptNodes + depth(frozen.map().size()));
+                keptPairBytes += keptOf(frozen.map().get(replaced.key()), before.map().get(replaced.key()), replaced);
+            }
         }
-        keptBytes.lazySet(keptPairBytes + keptNodes * cost.nodeBytes());
+        keptBytes.lazySet(Math.min(frozen.heapBytes(), keptPairBytes + keptNodes * HeapCost.HERE.nodeBytes()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal item of the present state is another one
+    private long keptOf(Item frozen, Item old, Draft.Replaced replaced) {
+        if (frozen == null) {
+            return 0;
+        }
+        final long whole = frozen.heapBytes(replaced.key()) - HeapCost.HERE.nodeBytes();
+        final int parts = frozen.value().partCount();
+        if (parts < MANY_PARTS) {
+            return frozen == old ? whole : 0;
+        }
+        final long shared = stillShared.getOrDefault(Digest.of(replaced.key()), whole);
+        final long kept = replaced.change() != Draft.Change.EDITED ? shared : Math.min(shared,
+            Math.max(replaced.freedBytes(), 2 * whole / parts) + depth(parts) * HeapCost.HERE.nodeBytes());
+        stillShared.put(Digest.of(replaced.key()), shared - kept);
+        return kept;
+    }
+
+    /** A change makes the nodes above it anew, of which a balanced tree has less than twice this many. */
+    private static long depth(int size) {
+        return (long) Integer.SIZE - Integer.numberOfLeadingZeros(size);
     }
 
     /** What only this snapshot keeps alive, which is nothing once it is written. Any thread. */

@@ -84,6 +84,20 @@ public final class Users {
         return user != null && user.may(right);
     }
 
+    /** Returns why a caller may not run a command, or null. */
+    public KvReply.Failure refusal(Caller caller, Command command) {
+        final Right lacking = lacking(caller, command);
+        return lacking == null ? null : refusal(caller, lacking, command.name());
+    }
+
+    /** Returns a right that a command needs and the caller lacks, or null. */
+    public Right lacking(Caller caller, Command command) {
+        if (!command.isRead() && !allows(caller, Right.WRITE)) {
+            return Right.WRITE;
+        }
+        return (command.isRead() || command.needs(Needs.READ_RIGHT)) && !allows(caller, Right.READ) ? Right.READ : null;
+    }
+
     /** Tells whether a caller may open and close sessions. Reads go through the log at times, and need one too. */
     public boolean allowsSessions(Caller caller) {
         return allows(caller, Right.WRITE) || allows(caller, Right.READ);

@@ -53,17 +53,6 @@ class ConversationTest {
     }
 
     @Test
-    @DisplayName("nothing between MULTI and EXEC is executed, and what follows is")
-    void nothingOfATransactionIsExecuted() throws Exception {
-        assertEquals(List.of("OK", "ERR", "ERR", "ERR", "ERR", "ERR", "ERR", "EXECABORT", "run", "ERR"),
-            after("MULTI", "SET a 1", "GET a", "SAVE", "BALSA.DO 1 1 0 SET a 1", "NOPE", "MULTI", "EXEC", "SET a 1",
-                "EXEC"));
-        assertEquals(List.of("OK", "ERR", "OK", "run", "ERR"),
-            after("MULTI", "SET a 1", "DISCARD", "SET a 1", "DISCARD"));
-        assertEquals(List.of("OK", "ERR", "RESET", "run"), after("MULTI", "INCR a", "RESET", "INCR a"));
-    }
-
-    @Test
     @DisplayName("a client that selected another database does not write to this one")
     void anotherDatabaseIsNotThisOne() throws Exception {
         assertEquals(List.of("ERR", "ERR", "ERR", "ERR", "ERR", "ERR", "PONG", "OK", "run"),

@@ -120,6 +120,21 @@ public final class FakeCluster implements AutoCloseable {
         loop.submit(() -> {}).get();
     }
 
+    /** Writes a time into the log, which brings the group to level 2. */
+    public void tellTime(long millis) {
+        offerTime(millis).join();
+    }
+
+    CompletableFuture<Void> offerTime(long millis) {
+        level = 2;
+        return CompletableFuture.runAsync(() -> {
+            pass();
+            final long index = applied + 1; // this thread alone writes it
+            applied = index;
+            machines.forEach(machine -> machine.onTime(index, millis));
+        }, loop);
+    }
+
     public long applied() {
         return applied;
     }

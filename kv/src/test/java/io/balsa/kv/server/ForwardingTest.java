@@ -236,7 +236,7 @@ class ForwardingTest {
                 }
             }
         }
-        final String value = Commands.text(nodes.cluster.machines.get(0).view().map().get(Commands.bytes(key)));
+        final String value = Commands.text(nodes.cluster.machines.get(0).view().string(Commands.bytes(key)));
         int position = -1;
         for (final String token : answered) {
             final int found = value.indexOf(token);

@@ -79,7 +79,7 @@ class PipelineTest {
     }
 
     private String value(String key) {
-        return Commands.text(cluster.machines.get(0).view().map().get(Commands.bytes(key)));
+        return Commands.text(cluster.machines.get(0).view().string(Commands.bytes(key)));
     }
 
     private static Slot append(String key, String suffix) {

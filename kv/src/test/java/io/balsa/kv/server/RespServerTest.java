@@ -417,7 +417,7 @@ class RespServerTest {
         client.ask("SET", "k", "0");
         client.add("MULTI").add("INCR", "k").add("EXEC").add("GET", "k").send();
         assertEquals("+OK", client.read());
-        assertRefused("-ERR transactions are not supported", client.read());
+        assertEquals("+QUEUED", client.read());
         assertRefused("-EXECABORT ", client.read());
         assertEquals("0", client.read());
     }
@@ -441,10 +441,10 @@ class RespServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"SET k|wrong number of arguments for 'SET'", "SET k v EX 10|not supported",
+    @CsvSource(delimiter = '|', value = {"SET k|wrong number of arguments for 'set'", "SET k v EX 10|needs level 2",
         "MSET a 1 b|wrong number", "GET|wrong number", "INCRBY k x|not an integer", "INCRBY k 01|not an integer",
-        "DECRBY k -9223372036854775808|overflow", "KEYS a?b|only patterns", "KEYS abc|only patterns",
-        "SCAN x|not an integer", "SCAN 0 TYPE string|SCAN takes", "CONFIG SET save x|CONFIG GET only",
+        "DECRBY k -9223372036854775808|overflow", "KEYS|wrong number", "SCAN 0 MATCH|syntax error",
+        "SCAN x|invalid cursor", "SCAN 0 TYPE string|needs level 2", "CONFIG SET save x|CONFIG GET only",
         "CAS k a|wrong number", "BALSA.DO 1 0 0 GET k|start at 1", "BALSA.RANGE a 0|limit"})
     void aWrongCommandIsRefusedAndNothingIsLogged(String command, String why) throws IOException {
         final Object reply = client.ask(command.split(" "));
@@ -587,7 +587,7 @@ class RespServerTest {
     @Test
     void whatWasWrittenIsInTheStateMachine() throws IOException {
         client.ask("SET", "ключ", "значение");
-        assertEquals("значение", text(cluster.machines.get(0).view().map().get(bytes("ключ"))));
+        assertEquals("значение", text(cluster.machines.get(0).view().string(bytes("ключ"))));
     }
 
     private RespSocket connect() throws IOException {

@@ -78,7 +78,7 @@ public final class RespSocket implements AutoCloseable {
                 in.readNBytes(2);
                 yield text;
             }
-            case '*' -> read(Integer.parseInt(line.substring(1)));
+            case '*' -> line.equals("*-1") ? "absent" : read(Integer.parseInt(line.substring(1)));
             default -> throw new IOException("not RESP: " + line);
         };
     }

@@ -239,6 +239,7 @@ public final class SimStore implements AutoCloseable {
                     route.submit(write.client(), write.sequence(), write.acknowledged(), write.command());
                 case Request.Plain plain -> route.submit(plain.call());
                 case Request.Immediate other -> throw new IllegalArgumentException("not for a replica: " + other);
+                case Request.OfTransaction other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.Keys other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.Scan other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.OfSnapshots other -> throw new IllegalArgumentException("not for a replica: " + other);

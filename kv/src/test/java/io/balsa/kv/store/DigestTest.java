@@ -103,8 +103,8 @@ class DigestTest {
 
     private static long countedAnew(KvStateMachine machine) {
         long pairs = 0;
-        for (final Map.Entry<byte[], byte[]> pair : machine.view().map().entrySet()) {
-            pairs += Digest.of(pair.getKey(), pair.getValue());
+        for (final Map.Entry<byte[], Item> pair : machine.view().map().entrySet()) {
+            pairs += Digest.of(pair.getKey(), machine.view().string(pair.getKey()));
         }
         final Session ends = machine.sessions.ends;
         long sessions = Digest.of(ends.client, ends.newer.client);

@@ -77,8 +77,10 @@ final class HeapShareTest {
         assertEquals(0, growth(OpCode.SET, 9_000), "a shorter value");
         assertEquals(1_000, growth(OpCode.SET, 11_000));
         assertEquals(1_000, growth(OpCode.APPEND, 1_000));
-        assertEquals(0, writer.machine.view().growth(new Command(OpCode.DEL, List.of(bytes("a")))));
-        assertEquals(0, writer.machine.view().growth(new Command(OpCode.INCRBY, List.of(bytes("a")), 1)));
+        assertEquals(0, Footprint.growth(writer.machine.view(),
+            new Command(OpCode.DEL, List.of(bytes("a")))));
+        assertEquals(0, Footprint.growth(writer.machine.view(),
+            new Command(OpCode.INCRBY, List.of(bytes("a")), 1)));
         writer.execute(OpCode.DEL, "a", 0);
         assertTrue(writer.machine.heapBytes() <= empty + 100, "what is deleted takes nothing");
     }
@@ -179,7 +181,8 @@ final class HeapShareTest {
     }
 
     private long growth(OpCode op, int length) {
-        return writer.machine.view().growth(new Command(op, List.of(bytes("a"), new byte[length])));
+        return Footprint.growth(writer.machine.view(),
+            new Command(op, List.of(bytes("a"), new byte[length])));
     }
 
     private static byte[] written(KvStateMachine machine) throws IOException {

@@ -119,7 +119,7 @@ class KvSnapshotTest {
             replies.add(new KvReply.Failure(code, "because of " + code));
         }
         sessions.restore(Long.MAX_VALUE, 0, 1_000_000, replies);
-        final byte[] state = written(new KvSnapshot(sessions.freeze(), KvView.EMPTY, Users.INITIAL));
+        final byte[] state = written(new KvSnapshot(sessions.freeze(), KvView.EMPTY, Users.INITIAL, new Removals()));
         final Sessions.Bounds bounds = Sessions.Bounds.DEFAULT;
         final Sessions restored =
             KvSnapshot.read(new ByteArrayInputStream(state), bounds, (table, bytes) -> {}).sessions();
@@ -136,7 +136,7 @@ class KvSnapshotTest {
     void whatIsNoSnapshotOrOfANewerVersionIsRefusedByName() {
         final byte[] state = written(someStore());
         assertRefused("no snapshot of the key/value store: it begins with 1f8b08", changed(state, 0, 0x1F, 0x8B, 8));
-        assertRefused("is in format 3, this version reads formats up to 2; upgrade", changed(state, 3, 3));
+        assertRefused("is in format 4, this version reads formats up to 3; upgrade", changed(state, 3, 4));
     }
 
     @Test
@@ -156,7 +156,7 @@ class KvSnapshotTest {
         assertRefused("18446744073709551615 sessions are more", head + "ffffffffffffffffff01");
         assertRefused("a number does not end", head + "ffffffffffffffffffff01");
         assertRefused("keeps 1 replies, but executed 0", head + "01" + "05" + "00" + "01" + "01");
-        assertRefused("no reply of kind 7", head + "01" + "05" + "01" + "01" + "07");
+        assertRefused("no reply of kind 9", head + "01" + "05" + "01" + "01" + "09");
         assertRefused("no error of the name E", head + "01" + "05" + "01" + "01" + "06" + "0145" + "00");
         assertRefused("bytes in a row are more than", head + "00" + "01" + "ffffff07");
         assertRefused("does not come after the one before", head + "00" + "02" + "0162" + "00" + "0161" + "00");

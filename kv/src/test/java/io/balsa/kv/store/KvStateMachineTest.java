@@ -137,7 +137,7 @@ class KvStateMachineTest {
         final KvView view = machine.view();
         run(command(OpCode.SET, "k", "after"));
         run(command(OpCode.APPEND, "k", "wards"));
-        assertEquals("before", text(view.map().get(bytes("k"))));
+        assertEquals("before", text(view.string(bytes("k"))));
     }
 
     @Test
@@ -199,8 +199,8 @@ class KvStateMachineTest {
         final UnsafeBuffer shifted = new UnsafeBuffer(new byte[command.capacity() + 100]);
         shifted.putBytes(37, command, 0, command.capacity());
         assertEquals(KvReply.Ok.OK, machine.apply(index++, 1, shifted, 37, command.capacity()));
-        assertEquals("v", text(machine.view().map().get(bytes("k"))));
-        assertNull(machine.view().map().get(bytes("x")));
+        assertEquals("v", text(machine.view().string(bytes("k"))));
+        assertNull(machine.view().string(bytes("x")));
     }
 
     private static String key(Random random) {

@@ -309,7 +309,7 @@ class SessionsTest {
     }
 
     private String value() {
-        return text(machine.view().map().get(bytes("k")));
+        return text(machine.view().string(bytes("k")));
     }
 
     private KvReply apply(DirectBuffer command) {

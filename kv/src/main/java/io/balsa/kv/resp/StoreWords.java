@@ -1,0 +1,212 @@
+package io.balsa.kv.resp;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Needs;
+import io.balsa.kv.store.Transaction;
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Parses the requests about keys. A request in a form that level 1 has becomes the operation of level 1, so that it
+ * works in every group.
+ */
+public final class StoreWords {
+    /** Precedes a request that a node passes on, and asks for a {@link io.balsa.kv.store.PackedReply}. */
+    private static final byte[] PACKED = "BALSA.PACKED".getBytes(US_ASCII);
+    private static final KvReply.Failure NO_INTEGER = KvReply.Failure.error("value is not an integer or out of range");
+    private static final KvReply.Failure OVERFLOW = KvReply.Failure.error("decrement would overflow");
+    private static final int DEFAULT_SCAN_COUNT = 10;
+
+    private StoreWords() {
+    }
+
+    /** Returns the request that has these words answered with a packed reply. */
+    public static List<byte[]> packed(List<byte[]> words) {
+        return Stream.concat(Stream.of(PACKED), words.stream()).toList();
+    }
+
+    public static boolean isPacked(List<byte[]> words) {
+        return words.size() > 1 && Arrays.equals(words.getFirst(), PACKED);
+    }
+
+    /** Tells whether Redis finds this error only when it executes the command, so that a transaction goes on. */
+    public static boolean isOfExecution(KvReply.Failure failure) {
+        return failure.equals(NO_INTEGER) || failure.equals(OVERFLOW);
+    }
+
+    /** Returns the request, or null if it is about something else. Throws a {@link CommandException} if it is wrong. */
+    static Request parse(String name, List<byte[]> words) {
+        return switch (name) {
+            case "MULTI", "EXEC", "DISCARD", "UNWATCH" -> {
+                require(words.size() == 1, name);
+                yield Request.OfTransaction.Step.valueOf(name);
+            }
+            case "WATCH" -> {
+                require(words.size() > 1, name);
+                yield new Request.OfTransaction.Watch(keys(words, 1));
+            }
+            case "DBSIZE" -> {
+                require(words.size() == 1, name);
+                yield new Request.Plain(new Call.Size());
+            }
+            case "KEYS" -> {
+                require(words.size() == 2, name);
+                yield new Request.Keys(words.get(1));
+            }
+            case "SCAN" -> scan(words);
+            case "BALSA.RANGE", "BALSA.TYPEDRANGE" -> range(name, words);
+            case "BALSA.PACKED" -> {
+                require(isPacked(words), name);
+                yield operation(CommandTable.name(words.get(1)), words.subList(1, words.size()));
+            }
+            default -> operation(name, words);
+        };
+    }
+
+    private static Request operation(String name, List<byte[]> words) {
+        if (name.equals("BALSA.DO")) {
+            return inSession(words);
+        }
+        if (words.size() == 1 && name.equals("BALSA.REVISION")) {
+            return new Request.Plain(new Call.Revision());
+        }
+        final Command command = fitting(name, words);
+        return command == null ? null
+            : new Request.Plain(command.isLook() ? new Call.Point(command) : new Call.Update(command));
+    }
+
+    /** As {@link #command}, and short enough: a node must never refuse what another one passed on as its command. */
+    private static Command fitting(String name, List<byte[]> words) {
+        final Command command = command(name, words);
+        if (command != null && !command.fits()) {
+            throw new CommandException(new KvReply.Failure(KvReply.Code.TOOLARGE, Command.tooLong()));
+        }
+        return command;
+    }
+
+    /** Returns an operation on the store, or null if the name is not that of one. */
+    private static Command command(String name, List<byte[]> words) {
+        return switch (name) {
+            case "GET", "STRLEN" -> ofOneKey(name, words, 2);
+            case "SET" -> words.size() > 3 ? Command.call(words) : ofOneKey(name, words, 3);
+            case "APPEND", "CASABSENT" -> ofOneKey(name, words, 3);
+            case "CAS" -> ofOneKey(name, words, 4);
+            case "EXISTS", "MGET", "DEL" -> {
+                require(words.size() > 1, name);
+                yield new Command(OpCode.valueOf(name), keys(words, 1));
+            }
+            case "MSET" -> {
+                require(words.size() > 1 && words.size() % 2 == 1, name);
+                yield new Command(OpCode.MSET, keys(words, 2));
+            }
+            case "INCR", "DECR", "INCRBY", "DECRBY" -> increment(name, words);
+            case Transaction.NAME -> Transaction.of(words.subList(1, words.size())).command();
+            default -> Needs.isKnown(name) ? Command.call(words) : null;
+        };
+    }
+
+    private static Command ofOneKey(String name, List<byte[]> words, int count) {
+        require(words.size() == count, name);
+        return new Command(OpCode.valueOf(name), keys(words, count));
+    }
+
+    /** Returns the arguments, of which the first and then every {@code step}th is a key. */
+    private static List<byte[]> keys(List<byte[]> words, int step) {
+        for (int i = 1; i < words.size(); i += step) {
+            Needs.checkKey(words.get(i));
+        }
+        return List.copyOf(words.subList(1, words.size()));
+    }
+
+    private static Command increment(String name, List<byte[]> words) {
+        final boolean hasAmount = name.endsWith("BY");
+        require(words.size() == (hasAmount ? 3 : 2), name);
+        final long amount = hasAmount ? integer(words.get(2)) : 1;
+        final boolean subtracts = name.startsWith("DECR");
+        if (subtracts && amount == Long.MIN_VALUE) {
+            throw new CommandException(OVERFLOW);
+        }
+        Needs.checkKey(words.get(1));
+        return new Command(OpCode.INCRBY, List.of(words.get(1)), subtracts ? -amount : amount);
+    }
+
+    private static Request inSession(List<byte[]> words) {
+        if (words.size() < 5) {
+            throw new CommandException("BALSA.DO takes a client id, a sequence number, the highest sequence number "
+                + "whose reply the client has, and a command");
+        }
+        final String name = CommandTable.name(words.get(4));
+        final Command command = fitting(name, words.subList(4, words.size()));
+        if (command == null) {
+            throw new CommandException("BALSA.DO executes operations on the store only, not '" + name + "'");
+        }
+        final long sequence = number("sequence number", words.get(2));
+        if (sequence < 1) {
+            throw new CommandException("sequence numbers start at 1");
+        }
+        return new Request.InSession(number("client", words.get(1)), sequence, number("acknowledged", words.get(3)),
+            command);
+    }
+
+    private static Request range(String name, List<byte[]> words) {
+        require(words.size() == 3 || words.size() == 4, name);
+        final long limit = number("limit", words.get(2));
+        if (limit < 1 || limit > Limits.RANGE_KEYS) {
+            throw new CommandException("limit: 1 to " + Limits.RANGE_KEYS);
+        }
+        return new Request.Plain(new Call.Range(words.get(1), words.size() == 4 ? words.get(3) : null, (int) limit,
+            !name.equals("BALSA.RANGE")));
+    }
+
+    private static Request scan(List<byte[]> words) {
+        require(words.size() > 1, "SCAN");
+        if (!Decimal.isNumber(words.get(1))) {
+            throw new CommandException("invalid cursor");
+        }
+        byte[] pattern = {'*'};
+        long count = DEFAULT_SCAN_COUNT;
+        String type = null;
+        for (int i = 2; i < words.size(); i += 2) {
+            switch (i + 1 < words.size() ? CommandTable.name(words.get(i)) : "") {
+                case "MATCH" -> pattern = words.get(i + 1);
+                case "COUNT" -> count = integer(words.get(i + 1));
+                case "TYPE" -> type = CommandTable.name(words.get(i + 1));
+                default -> throw new CommandException("syntax error");
+            }
+        }
+        if (count < 1) {
+            throw new CommandException("syntax error");
+        }
+        return new Request.Scan(Decimal.parse(words.get(1)), pattern, (int) Math.min(count, Limits.RANGE_KEYS), type);
+    }
+
+    private static long integer(byte[] text) {
+        if (!Decimal.isNumber(text)) {
+            throw new CommandException(NO_INTEGER);
+        }
+        return Decimal.parse(text);
+    }
+
+    private static long number(String what, byte[] text) {
+        if (!Decimal.isNumber(text)) {
+            throw new CommandException(what + ": not an integer or out of range");
+        }
+        return Decimal.parse(text);
+    }
+
+    private static void require(boolean hasRightCount, String name) {
+        if (!hasRightCount) {
+            throw Needs.arity(name);
+        }
+    }
+}

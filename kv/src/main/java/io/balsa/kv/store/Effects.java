@@ -1,0 +1,100 @@
+package io.balsa.kv.store;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.SequenceInputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Holds what a {@link Trial} has read, written and answered. A member executes the writes if what was read still holds
+ * at the entry's place in the log, which makes the script atomic and linearizable there.
+ *
+ * <p>The arguments of its command are pieces of one stream, in the words of {@link KvSnapshot}:
+ * <pre>
+ *   watched  (bytes  revision) ...  read  (bytes  revision) ...  storeRevision  time  latest
+ *   writes  (words  bytes ...) ...  reply
+ * </pre>
+ *
+ * @param watched       as in a {@link Transaction}
+ * @param read          keys that must have exactly these revisions
+ * @param storeRevision that the store must have, or {@link #ANY}
+ * @param time          that the script has read and the writes are executed at, or {@link #ANY}: that of the entry
+ * @param latest        the cluster time after which {@code time} is too old
+ */
+public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long time, long latest,
+                      List<List<byte[]>> writes, KvReply reply) {
+    /** The reply to effects that no longer hold. They have not used their sequence number. */
+    public static final KvReply.Failure OUTDATED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
+        "other writes kept changing the keys that it reads; not executed");
+    static final long ANY = 0;
+
+    /** Tells whether the trial would read the same of this view. */
+    boolean holdAt(KvView view) {
+        final KvView then = time == ANY ? view : view.at(time); // shows keys that came and expired since
+        return (storeRevision == ANY || storeRevision == view.revision()) && (time == ANY || view.now() <= latest)
+            && read.stream().allMatch(
+                one -> view.revision(one.key()) == one.revision() && then.revision(one.key()) == one.revision());
+    }
+
+    Command command(long rights) {
+        final byte[] bytes = SnapshotOutput.bytesOf(this::writeTo);
+        final List<byte[]> pieces = new ArrayList<>();
+        for (int at = 0; at < bytes.length; at += Limits.VALUE_BYTES) {
+            pieces.add(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + Limits.VALUE_BYTES)));
+        }
+        return new Command(OpCode.EFFECTS, pieces, rights);
+    }
+
+    private void writeTo(SnapshotOutput out) throws IOException {
+        for (final List<KeyRevision> keys : List.of(watched, read)) {
+            out.number(keys.size());
+            for (final KeyRevision one : keys) {
+                out.bytes(one.key());
+                out.number(one.revision());
+            }
+        }
+        out.number(storeRevision);
+        out.number(time);
+        out.number(latest);
+        out.number(writes.size());
+        for (final List<byte[]> words : writes) {
+            out.number(words.size());
+            for (final byte[] word : words) {
+                out.bytes(word);
+            }
+        }
+        out.reply(reply);
+    }
+
+    static Effects of(List<byte[]> pieces) throws IOException {
+        final SnapshotInput in = new SnapshotInput(
+            new SequenceInputStream(Collections.enumeration(pieces.stream().map(ByteArrayInputStream::new).toList())));
+        final Effects effects =
+            new Effects(keys(in), keys(in), in.number(), in.number(), in.number(), writes(in), in.reply());
+        in.requireEnd();
+        return effects;
+    }
+
+    private static List<KeyRevision> keys(SnapshotInput in) throws IOException {
+        final List<KeyRevision> keys = new ArrayList<>();
+        for (int left = in.count("keys", Limits.COMMAND_BYTES); left > 0; left--) {
+            keys.add(new KeyRevision(in.bytes(), in.number()));
+        }
+        return keys;
+    }
+
+    private static List<List<byte[]>> writes(SnapshotInput in) throws IOException {
+        final List<List<byte[]>> writes = new ArrayList<>();
+        for (int left = in.count("writes", Limits.COMMAND_BYTES); left > 0; left--) {
+            writes.add(in.parts());
+        }
+        return writes;
+    }
+}

@@ -1,0 +1,125 @@
+package io.balsa.kv.store;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandSpec;
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.raft.spi.GuardedLogger;
+
+/** Executes commands on a draft. A command that fails leaves the draft as it was. */
+sealed class Execution permits Trial {
+    private static final System.Logger LOG = GuardedLogger.of(Execution.class);
+    private static final KvReply.Failure TOO_LONG = KvReply.Failure.error("the reply would pass " + Limits.REPLY_BYTES
+        + " bytes, " + Limits.REPLY_VALUES + " values or " + Limits.REPLY_DEPTH + " levels; nothing was changed. Ask "
+        + "for less at a time");
+
+    private final Draft draft;
+
+    Execution(Draft draft) {
+        this.draft = draft;
+    }
+
+    /** Returns the reply. The watched keys of a transaction are for the caller to check. */
+    final KvReply run(Command command) {
+        return switch (command.op()) {
+            case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, MSET ->
+                execute(CommandTable.find(command.op().name()), command.arguments());
+            case INCRBY ->
+                execute(CommandTable.find("INCRBY"), List.of(command.key(), Decimal.format(command.number())));
+            case CALL -> {
+                final Draft.Mark start = draft.mark();
+                final KvReply reply = call(command.arguments());
+                yield fits(reply, 0) && reply.keptBytes() <= Limits.REPLY_BYTES ? reply : takeBack(start, TOO_LONG);
+            }
+            case TRANSACTION -> callAll(Transaction.of(command.arguments()).commands());
+            case EFFECTS, NULL_VAL -> throw new IllegalArgumentException(command.op() + " is no command of a client");
+        };
+    }
+
+    /** As in Redis, the commands after one that fails are executed too. */
+    private KvReply callAll(List<List<byte[]>> commands) {
+        final Draft.Mark start = draft.mark();
+        final List<KvReply> replies = new ArrayList<>(commands.size());
+        long bytes = 0;
+        for (final List<byte[]> words : commands) {
+            final KvReply reply = call(words);
+            bytes += Long.BYTES + reply.keptBytes();
+            if (bytes > Limits.REPLY_BYTES || !fits(reply, 1)) {
+                return takeBack(start, TOO_LONG);
+            }
+            replies.add(reply);
+        }
+        return new KvReply.Many(KvReply.Shape.ARRAY, replies);
+    }
+
+    /** Executes one command, name first. Throws an {@link IllegalStateException} for one that {@link Needs} refuses. */
+    final KvReply call(List<byte[]> words) {
+        int first = 0;
+        String name = CommandTable.name(words.getFirst());
+        while (name.equals(Needs.IF) && first + Needs.IF_WORDS < words.size()) {
+            final KvReply unmet = unmet(words.get(first + 1), words.get(first + 2));
+            if (unmet != null) {
+                return unmet;
+            }
+            first += Needs.IF_WORDS;
+            name = CommandTable.name(words.get(first));
+        }
+        return call(name, words.subList(first, words.size()));
+    }
+
+    KvReply call(String name, List<byte[]> words) {
+        final CommandSpec spec = CommandTable.find(name);
+        if (spec == null || !spec.takes(words.size())) {
+            throw new IllegalStateException("the log holds a form of the command " + name.replaceAll("[^!-~]", "?")
+                + " which this version does not know; upgrade this node");
+        }
+        return execute(spec, words.subList(1, words.size()));
+    }
+
+    private KvReply unmet(byte[] key, byte[] expected) {
+        if (!Decimal.isNumber(expected)) {
+            return KvReply.Failure.error("value is not an integer or out of range");
+        }
+        try {
+            final long revision = draft.revision(key);
+            return revision == Decimal.parse(expected) ? null : new KvReply.Failure(KvReply.Code.VERBATIM,
+                "REVISION the key is at " + revision + ", not at " + Decimal.parse(expected) + "; not executed");
+        } catch (CommandException e) {
+            return e.failure();
+        }
+    }
+
+    private KvReply execute(CommandSpec spec, List<byte[]> arguments) {
+        final Draft.Mark start = draft.mark();
+        try {
+            return spec.body().run(draft, arguments);
+        } catch (CommandException e) {
+            // TOOLARGE would tell the session that its number is still free
+            return takeBack(start,
+                e.failure().code() == KvReply.Code.TOOLARGE ? KvReply.Failure.error(e.getMessage()) : e.failure());
+        } catch (RuntimeException e) { // it would stop every member at this entry, after each restart again
+            LOG.log(System.Logger.Level.ERROR, spec.name() + " failed unexpectedly and had no effect; report this", e);
+            return takeBack(start, KvReply.Failure.error("internal error in " + spec.name() + "; nothing was changed"));
+        }
+    }
+
+    KvReply takeBack(Draft.Mark start, KvReply.Failure why) {
+        draft.goBackTo(start);
+        return why;
+    }
+
+    /** Tells whether a snapshot could hold this reply for its session. */
+    private static boolean fits(KvReply reply, int depth) {
+        return switch (reply) {
+            case KvReply.Values values -> values.values().size() <= Limits.REPLY_VALUES;
+            case KvReply.Many many -> depth < Limits.REPLY_DEPTH && many.items().size() <= Limits.REPLY_VALUES
+                && many.items().stream().allMatch(item -> fits(item, depth + 1));
+            default -> true;
+        };
+    }
+}

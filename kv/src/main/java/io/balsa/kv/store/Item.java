@@ -1,0 +1,59 @@
+package io.balsa.kv.store;
+
+import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.data.StringValue;
+import io.balsa.kv.data.Value;
+
+/** Holds what the store keeps for one key: its value, its revision and its expiry. */
+public sealed interface Item {
+    /** The revision of all that was written before the store knew the time, which begins with level 2. */
+    long FIRST_REVISION = 1;
+
+    Value value();
+
+    /** Returns the index of the log entry that changed the key last. */
+    long revision();
+
+    long expiresAt();
+
+    static Item of(Value value, long revision, long expiresAt) {
+        return value instanceof StringValue string && expiresAt == Keyspace.NEVER
+            ? new Plain(string.bytes(), revision) : new Full(value, revision, expiresAt);
+    }
+
+    /** Returns the digest with a key. That of a string of level 1 is what programs of level 1 compute. */
+    default long digest(byte[] key) {
+        final long pair = Digest.of(Digest.of(key), value().digest());
+        return this instanceof Plain && revision() == FIRST_REVISION ? pair
+            : Digest.of(Digest.of(pair, value().type().id()), Digest.of(revision(), expiresAt()));
+    }
+
+    /** Returns what it takes on the heap with its key, and with its place among the keys that expire. */
+    default long heapBytes(byte[] key) {
+        final long place = HeapCost.HERE.nodeBytes() + HeapCost.HERE.array(key.length) + Plain.BYTES;
+        return value().heapBytes() + (this instanceof Plain ? 0 : Plain.BYTES)
+            + (expiresAt() == Keyspace.NEVER ? place : 2 * place);
+    }
+
+    /** Holds a string that never expires in the least memory, since most keys are such. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Plain(byte[] bytes, long revision) implements Item {
+        static final long BYTES = HeapCost.HERE.object(1, Long.BYTES);
+
+        @Override
+        public Value value() {
+            return new StringValue(bytes);
+        }
+
+        @Override
+        public long expiresAt() {
+            return Keyspace.NEVER;
+        }
+    }
+
+    /** Holds any other value. */
+    record Full(Value value, long revision, long expiresAt) implements Item {
+    }
+}

@@ -1,0 +1,91 @@
+package io.balsa.kv.store;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandSpec;
+import io.balsa.kv.command.CommandSpec.Trait;
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+
+/** Finds what a command of level 2 needs to be run. The bits stand in its log entry. */
+public final class Needs {
+    public static final long READ_RIGHT = 1;
+    public static final long WRITE_RIGHT = 2;
+    /** Room on the heap. */
+    public static final long MEMORY = 4;
+    /** The present time, which only the log brings. */
+    public static final long TIME = 8;
+    /** A {@link Trial} at the leader. */
+    public static final long TRIAL = 16;
+
+    /** Runs a command only while a key has a revision; both follow this name. */
+    static final String IF = "BALSA.IF";
+    static final int IF_WORDS = 3;
+    private static final Set<String> OF_SCRIPTS = Set.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT");
+
+    private Needs() {
+    }
+
+    /** Tells whether a name in upper case is that of a command for the store. */
+    public static boolean isKnown(String name) {
+        return CommandTable.find(name) != null || isOfScripts(name) || name.equals(IF);
+    }
+
+    static boolean isOfScripts(String name) {
+        return OF_SCRIPTS.contains(name);
+    }
+
+    /**
+     * Returns the bits of a command.
+     *
+     * @throws CommandException when it is unknown, has too few or too many words, or a key that is too long
+     */
+    static long of(List<byte[]> words) {
+        int first = 0;
+        while (CommandTable.name(words.get(first)).equals(IF)) {
+            first += IF_WORDS;
+            if (first >= words.size()) {
+                throw arity(IF);
+            }
+        }
+        return (first == 0 ? 0 : READ_RIGHT) | ofOne(words.subList(first, words.size()));
+    }
+
+    private static long ofOne(List<byte[]> words) {
+        final String name = CommandTable.name(words.getFirst());
+        if (isOfScripts(name)) {
+            final boolean isOfCache = name.equals("SCRIPT");
+            if (words.size() < (isOfCache ? 2 : 3)) {
+                throw arity(name);
+            }
+            final boolean writes = isOfCache ? CommandTable.name(words.get(1)).equals("FLUSH") : !name.endsWith("_RO");
+            return TRIAL | READ_RIGHT | (writes ? WRITE_RIGHT : 0);
+        }
+        final CommandSpec spec = CommandTable.find(name);
+        if (spec == null) {
+            throw new CommandException("'" + name + "' is no command on keys");
+        }
+        if (!spec.takes(words.size())) {
+            throw arity(name);
+        }
+        spec.keys(words.subList(1, words.size())).forEach(Needs::checkKey);
+        return (spec.has(Trait.WRITES) ? WRITE_RIGHT : READ_RIGHT) | (spec.has(Trait.GROWS) ? MEMORY : 0)
+            | (spec.has(Trait.SHOWS_TIME) ? TIME : 0) | (spec.has(Trait.AMPLIFIES) ? TRIAL : 0);
+    }
+
+    /** Refuses a key that is too long, with TOOLARGE. */
+    public static void checkKey(byte[] key) {
+        if (key.length > Limits.KEY_BYTES) {
+            throw new CommandException(new KvReply.Failure(KvReply.Code.TOOLARGE, "a key of " + key.length
+                + " bytes, the limit is " + Limits.KEY_BYTES));
+        }
+    }
+
+    public static CommandException arity(String name) {
+        return new CommandException("wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command");
+    }
+}

@@ -1,0 +1,105 @@
+package io.balsa.kv.store;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.balsa.kv.data.Digest;
+
+/**
+ * Remembers the keys that were removed last, so that WATCH notices a key that came and went: an absent key has no
+ * revision. It is part of the replicated state. A watch that is older than this memory counts as broken.
+ */
+final class Removals {
+    static final int MOST = 4_096;
+
+    private record Removal(long keyDigest, long revision) {
+        long digest() {
+            return Digest.of(keyDigest, revision);
+        }
+    }
+
+    private final ArrayDeque<Removal> recent;
+    /** Every removal after this revision is remembered. */
+    private long horizon;
+    private long sum;
+
+    Removals() {
+        recent = new ArrayDeque<>();
+    }
+
+    Removals(Removals other) {
+        recent = other.recent.clone();
+        horizon = other.horizon;
+        sum = other.sum;
+    }
+
+    void add(byte[] key, long revision) {
+        add(new Removal(Digest.of(key), revision));
+    }
+
+    private void add(Removal removal) {
+        if (recent.size() == MOST) {
+            final Removal oldest = recent.removeFirst();
+            sum -= oldest.digest();
+            horizon = oldest.revision;
+        }
+        recent.addLast(removal);
+        sum += removal.digest();
+    }
+
+    /** Notes that every key was removed. */
+    void addAll(long revision) {
+        recent.clear();
+        sum = 0;
+        horizon = revision;
+    }
+
+    /** Tells whether each key has stayed as it was at its revision of the store. */
+    boolean areUntouched(List<KeyRevision> watched, KvView view) {
+        final Map<Long, Long> absent = new HashMap<>();
+        long earliest = Long.MAX_VALUE;
+        for (final KeyRevision watch : watched) {
+            final Item item = view.map().get(watch.key());
+            if (item == null) {
+                absent.merge(Digest.of(watch.key()), watch.revision(), Math::min);
+                earliest = Math.min(earliest, watch.revision());
+            } else if (item.revision() > watch.revision() || item.expiresAt() <= view.now()) {
+                return false;
+            }
+        }
+        for (final Removal removal : recent.reversed()) {
+            if (removal.revision <= earliest) {
+                break;
+            }
+            if (removal.revision > absent.getOrDefault(removal.keyDigest, Long.MAX_VALUE)) {
+                return false;
+            }
+        }
+        return horizon <= earliest;
+    }
+
+    long digest() {
+        return Digest.of(horizon, sum);
+    }
+
+    void writeTo(SnapshotOutput out) throws IOException {
+        out.number(horizon);
+        out.number(recent.size());
+        for (final Removal removal : recent) {
+            out.number(removal.keyDigest);
+            out.number(removal.revision);
+        }
+    }
+
+    static Removals read(SnapshotInput in) throws IOException {
+        final Removals removals = new Removals();
+        removals.horizon = in.number();
+        for (int left = in.count("removed keys", MOST); left > 0; left--) {
+            removals.add(new Removal(in.number(), in.number()));
+        }
+        return removals;
+    }
+}

@@ -1,0 +1,161 @@
+package io.balsa.kv.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandSpec;
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.script.ScriptHost;
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Runs a command at the leader, on a view, to learn its {@link Effects}. Scripts run this way, so that no other member
+ * runs Lua; so do commands such as COPY, whose need of memory depends on the keys.
+ */
+public final class Trial extends Execution {
+    private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply of a script must "
+        + "fit one log entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script");
+
+    /**
+     * Bounds one trial.
+     *
+     * @param room   by how many bytes the state may grow
+     * @param isLate asked before each command; every member will spend as long on the writes as the leader does
+     */
+    public record Bounds(long room, BooleanSupplier isLate) {
+    }
+
+    /** Ends a trial whose writes do not fit the heap. */
+    public static final class NoRoomException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NoRoomException() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Holds a command that has changed the draft, and how many events the draft had before it. */
+    private record Write(List<byte[]> words, int eventsBefore) {
+    }
+
+    private final KvView view;
+    private final TracedDraft draft;
+    private final BiFunction<List<byte[]>, ScriptHost, KvReply> scripts;
+    private final Bounds bounds;
+    private final List<Write> writes = new ArrayList<>();
+    private long writtenBytes;
+    private long growth;
+
+    /** Prepares one trial; {@code scripts} executes EVAL and its relatives. */
+    public Trial(KvView view, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
+        this(new TracedDraft(view, seed), scripts, bounds);
+    }
+
+    private Trial(TracedDraft draft, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds) {
+        super(draft);
+        this.view = draft.view();
+        this.draft = draft;
+        this.scripts = scripts;
+        this.bounds = bounds;
+    }
+
+    /**
+     * Runs a command, and returns what the log gets in its place.
+     *
+     * @param latest the cluster time up to which the result holds if the command has read the time
+     * @throws NoRoomException when the state would grow by more than there is room for
+     */
+    public Command effectsOf(Command command, long latest) {
+        final Draft.Mark start = draft.mark();
+        KvReply reply;
+        try {
+            reply = run(command);
+        } catch (CommandException boundPassed) {
+            reply = takeBack(start, boundPassed.failure());
+        }
+        final long rights = command.number() & (Needs.READ_RIGHT | Needs.WRITE_RIGHT);
+        final Command effects = new Effects(
+            command.op() == OpCode.TRANSACTION ? Transaction.of(command.arguments()).watched() : List.of(),
+            draft.read(), draft.hasReadAll() ? view.revision() : Effects.ANY,
+            draft.hasReadTime() ? view.now() : Effects.ANY, latest, writes.stream().map(Write::words).toList(), reply)
+            .command(rights);
+        return effects.fits() ? effects
+            : new Effects(List.of(), List.of(), Effects.ANY, Effects.ANY, 0, List.of(), TOO_MUCH).command(rights);
+    }
+
+    /** Returns the most bytes that the state had grown by during the trial. */
+    public long growth() {
+        return growth;
+    }
+
+    @Override
+    KvReply call(String name, List<byte[]> words) {
+        if (bounds.isLate.getAsBoolean()) {
+            throw new CommandException("the script or transaction has run for too long; nothing was changed");
+        }
+        if (Needs.isOfScripts(name)) {
+            return scripts.apply(words, called -> callFromScript(called, name.endsWith("_RO")));
+        }
+        final int eventsBefore = draft.events().size();
+        final KvReply reply = super.call(name, words);
+        final CommandSpec spec = CommandTable.find(name);
+        if (spec.has(CommandSpec.Trait.SHOWS_TIME)) {
+            draft.now();
+        }
+        if (draft.events().size() > eventsBefore) {
+            note(new Write(words, eventsBefore));
+        }
+        return reply;
+    }
+
+    private void note(Write write) {
+        writes.add(write);
+        writtenBytes += write.words.stream().mapToLong(word -> word.length + 1L).sum();
+        if (writtenBytes > Limits.COMMAND_BYTES) {
+            throw new CommandException(TOO_MUCH);
+        }
+        growth = Math.max(growth, draft.view().heapBytes() - view.heapBytes());
+        if (growth > bounds.room) {
+            throw new NoRoomException();
+        }
+    }
+
+    private KvReply callFromScript(List<byte[]> words, boolean isReadOnly) {
+        final String name = CommandTable.name(words.getFirst());
+        final CommandSpec spec = CommandTable.find(name);
+        if (name.equals("PING") && words.size() == 1) {
+            return new KvReply.Text("PONG");
+        }
+        if (name.equals("ECHO") && words.size() == 2) {
+            return new KvReply.Bulk(words.get(1));
+        }
+        if (spec == null) {
+            return KvReply.Failure.error(Needs.isKnown(name) ? "This Redis command is not allowed from script"
+                : "Unknown Redis command called from script");
+        }
+        if (!spec.takes(words.size())) {
+            return KvReply.Failure.error("Wrong number of args calling Redis command from script");
+        }
+        if (isReadOnly && spec.has(CommandSpec.Trait.WRITES)) {
+            return KvReply.Failure.error("Write commands are not allowed from read-only scripts.");
+        }
+        if (words.size() > Limits.ARGUMENTS || words.stream().anyMatch(word -> word.length > Limits.VALUE_BYTES)) {
+            return KvReply.Failure.error("a command has at most " + Limits.ARGUMENTS + " words of "
+                + Limits.VALUE_BYTES + " bytes each");
+        }
+        return call(name, words);
+    }
+
+    @Override
+    KvReply takeBack(Draft.Mark start, KvReply.Failure why) {
+        while (!writes.isEmpty() && writes.getLast().eventsBefore >= start.events()) {
+            writes.removeLast();
+        }
+        return super.takeBack(start, why);
+    }
+}

@@ -1,0 +1,148 @@
+package io.balsa.kv.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A script runs at the leader, and takes effect once, at a place in the log where what it read still holds. */
+final class TrialsTest extends AtLevel2 {
+    private static final String ADD = "local n = (redis.call('get', KEYS[1]) or 0) + 1 "
+        + "redis.call('set', KEYS[1], n) return n";
+
+    private Object eval(String script) throws IOException {
+        return follower.ask("EVAL", script, "1", "k");
+    }
+
+    private void awaitOffered(int commands) {
+        while (cluster.offered.get() < commands) {
+            assertFalse(Thread.currentThread().isInterrupted());
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    /** Runs a script on a view that lacks an entry which is already in the log. */
+    private Object evalBehind(Callable<?> entry, int offers, String script) throws Exception {
+        final int before = cluster.offered.get();
+        cluster.shutGate();
+        entry.call();
+        awaitOffered(before + offers);
+        follower.add("EVAL", script, "1", "k").send();
+        awaitOffered(before + offers + 1);
+        cluster.openGate();
+        return follower.read();
+    }
+
+    private Object evalBehindSet(String script) throws Exception {
+        return evalBehind(() -> {
+            leader.add("SET", "k", "10").send();
+            return null;
+        }, 1, script);
+    }
+
+    @Test
+    void anOutdatedScriptRunsAgain() throws Exception {
+        assertEquals(11L, evalBehindSet(ADD));
+    }
+
+    @Test
+    void aScriptThatListsKeysDependsOnAll() throws Exception {
+        assertEquals(List.of("k"), evalBehindSet("return redis.call('keys', '*')"));
+    }
+
+    @Test
+    void aScriptReadsThePresentTime() throws Exception {
+        say(leader, "SET k v PX 9000");
+        assertEquals(4_000L, evalBehind(() -> cluster.offerTime(START + 5_000), 0, "return redis.call('pttl', 'k')"));
+    }
+
+    @Test
+    void aLeaseBeginsAtItsEntryHoweverOldTheViewIs() throws Exception {
+        evalBehind(() -> cluster.offerTime(START + 5_000), 0, "redis.call('hset', 'k', 'me', 1) "
+            + "redis.call('pexpire', 'k', 100)");
+        assertEquals("100", say(leader, "PTTL k"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COMMIT_AND_LOSE", "LOSE", "LOSE_AND_COMMIT_LATE", "REFUSE_NOT_LEADER"})
+    void aScriptTakesEffectOnce(FakeCluster.Fate fate) throws IOException {
+        cluster.fates.add(fate);
+        assertEquals(1L, eval(ADD));
+        assertEquals("1", say(leader, "GET k"));
+    }
+
+    @Test
+    void aNewLeaderWithoutTheScriptGivesTheKeptReply() throws IOException {
+        final String sha = follower.ask("SCRIPT", "LOAD", ADD).toString();
+        final String request = "BALSA.DO " + say(leader, "BALSA.OPEN") + " 1 0 EVALSHA " + sha + " 1 k";
+        assertEquals("1", say(leader, request));
+        cluster.lead(1);
+        assertEquals("1", say(leader, request));
+        assertBegins("-NOSCRIPT", say(leader, "EVALSHA " + sha + " 1 k"));
+    }
+
+    @Test
+    void scriptsKeepTheirPlaceInPipelinesAndTransactions() throws IOException {
+        follower.add("SET", "k", "5").add("GET", "k").add("EVAL", ADD, "1", "k").add("INCR", "k").add("MULTI")
+            .add("INCR", "k").add("EVAL", ADD, "1", "k").add("EXEC").send();
+        assertEquals("[+OK, 5, 6, 7, +OK, +QUEUED, +QUEUED, [8, 9]]", follower.read(8).toString());
+        assertEquals("absent", say(follower, "WATCH k; INCR k; MULTI; EVAL return(1) 0; EXEC"));
+    }
+
+    @Test
+    void anErrorOfAScriptIsNeverTakenForARefusal() throws IOException {
+        assertEquals("-SEQUENCE no", eval("redis.call('incr', 'k') return redis.error_reply('SEQUENCE no')"));
+        assertEquals("1", say(follower, "GET k"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"while true do end|-ERR",
+        "for i = 1, 3 do redis.call('set', i, string.rep('v', 1000000)) end|-ERR the writes",
+        "for i = 1, 99 do redis.pcall('setrange', i, 1000000, 'v') end|-OOM"})
+    void aScriptThatPassesABoundChangesNothing(String script, String error) throws IOException {
+        assertBegins(error, eval("redis.call('set', 'k', 1) " + script));
+        assertEquals("0", say(follower, "DBSIZE"));
+        assertEquals(1L, eval(ADD));
+    }
+
+    @Test
+    void aChainOfCopiesCannotOutgrowTheHeap() throws IOException {
+        say(follower, "SETRANGE 0 1000000 v; "
+            + IntStream.range(0, 99).mapToObj(i -> "COPY " + i + " " + (i + 1)).collect(Collectors.joining("; ")));
+        final long bytes = cluster.machines.get(1).view().heapBytes();
+        assertTrue(bytes > SHARE.growth() / 2 && bytes <= SHARE.growth(), bytes + " bytes");
+    }
+
+    @Test
+    void aScriptGetsThroughAFloodOfWritesToItsKey() throws Exception {
+        final AtomicBoolean done = new AtomicBoolean();
+        final FutureTask<Integer> flood = new FutureTask<>(() -> {
+            int added = 0;
+            for (; !done.get(); added += 100) {
+                say(leader, "INCR k; ".repeat(99) + "INCR k");
+            }
+            return added;
+        });
+        Thread.ofPlatform().daemon().start(flood);
+        for (int i = 0; i < 10; i++) {
+            assertInstanceOf(Long.class, eval("for i = 1, 100000 do end " + ADD));
+        }
+        done.set(true);
+        assertEquals(Integer.toString(flood.get() + 10), say(follower, "GET k"));
+    }
+}
