@@ -172,6 +172,14 @@
     <field name="millis" id="2" type="int64" description="what the sender's clock shows, since 1970"/>
   </sbe:message>
 
+  <sbe:message name="Forward" id="14" sinceVersion="3" description="To the leader, from level 2 on: a session entry to append">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="ticket" id="2" type="int64" description="tells the entries of the sender's run apart"/>
+    <field name="entryLength" id="3" type="int32"/>
+    <field name="partOffset" id="4" type="int32" description="where this part belongs; most entries have one part"/>
+    <data name="part" id="5" type="varDataEncoding"/>
+  </sbe:message>
+
   <sbe:message name="InstallSnapshot" id="7" description="Figure 13, InstallSnapshot RPC; no bytes: asks how far it got">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="term" id="2" type="int64"/>

@@ -37,6 +37,8 @@ final class Applier<R> {
     private final ApplyCall<R> call;
 
     private Proposals<R> proposals;
+    /** Null where the state machine has no sessions. */
+    private Submissions submissions;
     private long commitIndex;
     private long appliedIndex;
     private long appliedTerm;
@@ -72,6 +74,10 @@ final class Applier<R> {
 
     void answerTo(Proposals<R> waiting) {
         proposals = waiting;
+    }
+
+    void answerTo(Submissions waiting) {
+        submissions = waiting;
     }
 
     void commitTo(long index) {
@@ -204,6 +210,8 @@ final class Applier<R> {
         }
         if (call.appliesCommand) {
             proposals.applied(appliedIndex, call.reply);
+        } else if (call.answer != null) {
+            submissions.applied(call.answer);
         }
     }
 
@@ -246,6 +254,9 @@ final class Applier<R> {
         appliedIndex = call.index;
         appliedTerm = call.term;
         checkIndex = checks.nextAfter(appliedIndex);
+        if (submissions != null) {
+            submissions.restored();
+        }
     }
 
     private void finishLook() {

@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 
@@ -29,6 +30,8 @@ class ApplyCall<R> {
     Look<?> look;
 
     R reply;
+    /** Null unless the entry was a session's. */
+    SessionMachine.Answer answer;
     long stateHash;
     Optional<StateMachine.View> view = Optional.empty();
     Throwable failure;
@@ -47,6 +50,7 @@ class ApplyCall<R> {
         appliesCommand = entries.isCommand();
         digestsState = digestIsDue;
         reply = null;
+        answer = null;
         failure = null;
         startedNs = clock.getAsLong();
     }
@@ -113,7 +117,7 @@ class ApplyCall<R> {
 
     /** Whether the state machine is to be shown entries of this kind, commands apart. */
     boolean isFor(byte entryKind) {
-        return false;
+        return entryKind == RaftLog.SESSION;
     }
 
     /** Shows the machine an entry that is no command. */
@@ -126,9 +130,22 @@ class ApplyCall<R> {
         // nobody asks
     }
 
+    private void applyInSession(SessionEntry entry) {
+        if (!entry.isWellFormed()) {
+            return; // on all members alike
+        }
+        if (!(stateMachine instanceof SessionMachine<R> sessions)) {
+            throw new IllegalStateException("the group uses sessions and this state machine has none: wrap it in"
+                + " ExactlyOnce.of, as the other members do");
+        }
+        answer = sessions.apply(index, term, entry);
+    }
+
     private void apply(CommittedEntries entries) {
         if (appliesCommand) {
             reply = stateMachine.apply(index, term, entries.buffer(), entries.offset(), entries.length());
+        } else if (entries.kind() == RaftLog.SESSION) {
+            applyInSession(new SessionEntry(entries.buffer(), entries.offset(), entries.length()));
         } else {
             applyOther(entries);
         }

@@ -15,6 +15,7 @@ import io.balsa.raft.wire.AppendResultDecoder;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.ClockDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.InstallSnapshotDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -48,6 +49,8 @@ final class Inbox implements Transport.FrameHandler {
     private final Reads reads;
     private final Optional<ClusterTime> time;
     private final PeerMeters meters;
+    /** Null where the state machine has no sessions. */
+    private final ForwardedEntries forwarded;
     private final long clusterId;
     private final int selfId;
 
@@ -63,6 +66,7 @@ final class Inbox implements Transport.FrameHandler {
     private final ReadQuestionDecoder readQuestion = new ReadQuestionDecoder();
     private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
     private final ClockDecoder clock = new ClockDecoder();
+    private final ForwardDecoder forward = new ForwardDecoder();
     private final InstallSnapshotDecoder installSnapshot = new InstallSnapshotDecoder();
     private final SnapshotResultDecoder snapshotResult = new SnapshotResultDecoder();
     private final ReceivedEntries received = new ReceivedEntries();
@@ -73,10 +77,12 @@ final class Inbox implements Transport.FrameHandler {
     private int row;
     private long nowNs;
     private long dropped;
+    private volatile String otherCluster;
 
     Inbox(RaftCore core, RaftLog log, Links links, Outbox outbox, StateChecks checks, QuorumTrouble trouble,
           SnapshotReceiver receiver, SnapshotSender sender, Reads reads, Optional<ClusterTime> time, Storage storage,
-          Credentials credentials, Greetings greetings) {
+          Credentials credentials, Greetings greetings, ForwardedEntries forwarded) {
+        this.forwarded = forwarded;
         this.time = time;
         this.reads = reads;
         this.greetings = greetings;
@@ -131,6 +137,7 @@ final class Inbox implements Transport.FrameHandler {
             if (toUs && row < 0 && !greetings.mayComeFromAnybody()) {
                 trouble.onStranger(envelope.from(), nowNs);
             }
+            noteOtherCluster();
         } else if (header.templateId() == HelloDecoder.TEMPLATE_ID) {
             dropped += greetings.take(header, envelope, row, buffer, offset, length, nowNs) ? 0 : 1;
         } else if (!links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
@@ -142,6 +149,20 @@ final class Inbox implements Transport.FrameHandler {
             links.heard(row, nowNs);
             dispatch(buffer, offset, offset + length);
         }
+    }
+
+    private void noteOtherCluster() {
+        if (otherCluster == null && header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
+            && envelope.clusterId() != clusterId) {
+            otherCluster = "node " + envelope.from() + " of cluster " + Long.toHexString(envelope.clusterId())
+                + " sends to this member of cluster " + Long.toHexString(clusterId) + ". Its messages are dropped. Give"
+                + " all members the same cluster name, and each cluster its own ports";
+        }
+    }
+
+    /** Describes the first sender of another cluster, or is null. Any thread. */
+    String otherCluster() {
+        return otherCluster;
     }
 
     /** A shorter block has no room for the fields that are read; an unknown message is never long enough. */
@@ -159,6 +180,7 @@ final class Inbox implements Transport.FrameHandler {
             case ReadQuestionDecoder.TEMPLATE_ID -> ReadQuestionDecoder.BLOCK_LENGTH;
             case ReadAnswerDecoder.TEMPLATE_ID -> ReadAnswerDecoder.BLOCK_LENGTH;
             case ClockDecoder.TEMPLATE_ID -> ClockDecoder.BLOCK_LENGTH;
+            case ForwardDecoder.TEMPLATE_ID -> ForwardDecoder.BLOCK_LENGTH;
             case InstallSnapshotDecoder.TEMPLATE_ID -> InstallSnapshotDecoder.BLOCK_LENGTH;
             case SnapshotResultDecoder.TEMPLATE_ID -> SnapshotResultDecoder.BLOCK_LENGTH;
             default -> Integer.MAX_VALUE;
@@ -235,6 +257,10 @@ final class Inbox implements Transport.FrameHandler {
             case ClockDecoder.TEMPLATE_ID -> {
                 clock.wrapAndApplyHeader(buffer, offset, header);
                 time.ifPresent(known -> known.onClock(row, clock.millis()));
+            }
+            case ForwardDecoder.TEMPLATE_ID -> {
+                forward.wrapAndApplyHeader(buffer, offset, header);
+                dropped += forwarded != null && forwarded.onFrame(row, forward, end) ? 0 : 1;
             }
             default -> dropped++;
         }

@@ -15,6 +15,7 @@ import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.ClockEncoder;
 import io.balsa.raft.wire.CountsWhen;
 import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.ForwardEncoder;
 import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.InstallSnapshotEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
@@ -68,6 +69,7 @@ final class Outbox implements Rows.Table {
     private final ReadQuestionEncoder readQuestion = new ReadQuestionEncoder();
     private final ReadAnswerEncoder readAnswer = new ReadAnswerEncoder();
     private final ClockEncoder clock = new ClockEncoder();
+    private final ForwardEncoder forward = new ForwardEncoder();
     private final InstallSnapshotEncoder installSnapshot = new InstallSnapshotEncoder();
     private final SnapshotResultEncoder snapshotResult = new SnapshotResultEncoder();
     private final RaftLog.EntryConsumer packEntry = this::packEntry;
@@ -227,6 +229,22 @@ final class Outbox implements Rows.Table {
             group.next().runTerm(runs.termOf(i)).firstIndex(runs.firstIndexOf(i));
         }
         send(row, Transport.CONTROL, appendResult.limit());
+    }
+
+    /** Sends a session entry to the leader, from this offset on. Returns the offset that the transport has reached. */
+    int forward(int row, long ticket, byte[] entry, int offset) {
+        int sent = offset;
+        while (sent < entry.length) {
+            address(forward.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+            final int room = maxAppendFrame - forward.limit() - ForwardEncoder.partHeaderLength();
+            final int part = Math.min(room, entry.length - sent);
+            forward.ticket(ticket).entryLength(entry.length).partOffset(sent).putPart(entry, sent, part);
+            if (send(row, Transport.APPEND, forward.limit()) != Transport.ACCEPTED) {
+                break;
+            }
+            sent += part;
+        }
+        return sent;
     }
 
     /** How many bytes of a snapshot go into one message. */

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Timed;
@@ -30,7 +32,7 @@ import org.agrona.DirectBuffer;
  * over, from one thread at a time. {@link RaftNode} does so on threads that it starts, a simulator in virtual time; an
  * embedder may do so in a duty cycle that it has already.
  *
- * <p>Only {@link #offer}, {@link #offerRead}, {@link #look} and {@link #takeSnapshot} may be called from other threads.
+ * <p>Only the methods that say "Any thread" may be called from other threads.
  * After each call of the state machine or of a completion the calling thread's interrupt mark is cleared.
  *
  * @param <R> the state machine's result
@@ -68,6 +70,9 @@ public final class RaftAgent<R> {
     private final Inbox inbox;
     private final NodeEffects effects;
     private final Proposals<R> proposals;
+    /** Both null where the state machine has no sessions. */
+    private final Submissions submissions;
+    private final ForwardedEntries forwarded;
     private final Callers callers;
     private final Reads reads;
     private final Looks looks;
@@ -150,6 +155,7 @@ public final class RaftAgent<R> {
         credentials.configured(members);
         whereabouts.begin(members);
         callers = new Callers(slots, new CallMeters(clock));
+        Startup.requirePeers(config, members, transport);
         reads = new Reads(core, configurations, links, outbox, callers, config.maxPending(),
             config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());
         final int level = Math.min(storage.newestLevel(), Membership.NEWEST_LEVEL);
@@ -165,12 +171,22 @@ public final class RaftAgent<R> {
             ? new TimedProposals<>(config, core, log, reads, slots, callers, stages, time.get())
             : new Proposals<>(config, core, log, reads, slots, callers, stages);
         applier.answerTo(proposals);
+        if (stateMachine instanceof SessionMachine<R> sessions) {
+            forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals);
+            submissions = new Submissions(config, new LeaderRoute(core, links, credentials, outbox, forwarded),
+                sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong());
+            applier.answerTo(submissions);
+        } else {
+            forwarded = null;
+            submissions = null;
+        }
         effects.answerTo(proposals, reads);
         receiver = new SnapshotReceiver(core, outbox, links, storage.snapshots(), snapshots, applier,
             offLoop.new Lane(), Members.founding(config.members()));
         inbox =
             new Inbox(core, log, links, outbox, checks, trouble, receiver, sender, reads, time, storage, credentials,
-                new Greetings(core, links, outbox, trouble, storage, credentials, whereabouts, configurations));
+                new Greetings(core, links, outbox, trouble, storage, credentials, whereabouts, configurations),
+                forwarded);
         outbox.introduceItself(
             new Introduction(core, configurations, credentials, whereabouts, identity, recovers, level, address),
             core::persistedIndex);
@@ -206,6 +222,9 @@ public final class RaftAgent<R> {
         lookAtTheDisk();
         work += transport.poll(inbox, FRAMES_PER_CYCLE);
         work += proposals.drain(PROPOSALS_PER_CYCLE);
+        if (submissions != null) {
+            work += submissions.doWork(cycleNowNs) + forwarded.append();
+        }
         if (countsInMemory) {
             work += countWhatWasAppended();
         }
@@ -215,6 +234,7 @@ public final class RaftAgent<R> {
         reads.look();
         core.onTime(cycleNowNs);
         reads.tell();
+        work += forwarded == null ? 0 : forwarded.announceCommits();
         work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
         if (outbox.hasSpoken()) {
             work += transport.doWork(); // messages leave before the state machine takes its time
@@ -273,6 +293,9 @@ public final class RaftAgent<R> {
             receiver.dropWhatIsOvertaken();
             acquaintance.lookForSilentPeers(nowNs);
             registrar.look(nowNs);
+            if (submissions != null) {
+                submissions.checkTimers(nowNs);
+            }
             trouble.look(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
         }
     }
@@ -280,6 +303,37 @@ public final class RaftAgent<R> {
     /** As {@link RaftNode#offer}. Any thread. */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         return proposals.offer(buffer, offset, length, completion);
+    }
+
+    /**
+     * As {@link RaftNode#submitAsync(byte[], Duration)}. Any thread; the future completes at once, or within
+     * {@link #doWork} or {@link #close}.
+     */
+    public CompletableFuture<SubmitOutcome<R>> submit(byte[] command, Duration timeout) {
+        return submit(Submission.of(command, timeout));
+    }
+
+    /** As above, in a client's session. Any thread. */
+    public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
+        return submit(Submission.of(id, command, timeout));
+    }
+
+    private <T> CompletableFuture<SubmitOutcome<T>> submit(Submission<T> submission) {
+        submissions().offer(submission);
+        return submission.outcome;
+    }
+
+    /** As {@link RaftNode#openSession}, without waiting. Any thread. */
+    public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
+        return submit(Submission.ofSession(timeout));
+    }
+
+    Submissions submissions() {
+        if (submissions == null) {
+            throw new IllegalStateException("this node's state machine has no sessions: start all members with"
+                + " ExactlyOnce.of(machine, codec), or call propose at the leader");
+        }
+        return submissions;
     }
 
     /**
@@ -334,6 +388,9 @@ public final class RaftAgent<R> {
      */
     public long restNs() {
         if (proposals.isWaitedFor() || changes.areWaitedFor() || handOvers.areWaitedFor()) {
+            return BUSY_NS;
+        }
+        if (submissions != null && (submissions.haveUnsent() || forwarded.areWaiting())) {
             return BUSY_NS;
         }
         final long dueNs = Math.min(Math.min(core.dueNs(nowNs), links.greetingDueNs()),
@@ -405,6 +462,11 @@ public final class RaftAgent<R> {
     /** How the members' states differ, where an operator should hear of it, or null. Any thread. */
     String stateTrouble() {
         return checks.worthTelling();
+    }
+
+    /** Describes the first sender of another cluster, or is null. Any thread. */
+    String otherCluster() {
+        return inbox.otherCluster();
     }
 
     /** Tells callers their answers, and knows what their completions throw. */
@@ -488,6 +550,9 @@ public final class RaftAgent<R> {
             changes.stop();
             handOvers.stop();
             snapshots.stop();
+            if (submissions != null) {
+                submissions.stop();
+            }
         }
     }
 

@@ -343,6 +343,57 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
+     * Has a command applied exactly once, at whichever member this is called. The member passes it to the leader and
+     * repeats it over lost messages and new leaders, until it is applied here or {@code timeout} has passed. Each call
+     * is a new command; a caller that repeats commands itself names them with a {@link CommandId}.
+     *
+     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     */
+    public SubmitOutcome<R> submit(byte[] command, Duration timeout) {
+        refuseToWaitForItself("submit", "submitAsync");
+        return awaitOutcome(Submission.of(command, timeout));
+    }
+
+    /** As above, for a client that may repeat the command under its id, also at another member. */
+    public SubmitOutcome<R> submit(CommandId id, byte[] command, Duration timeout) {
+        refuseToWaitForItself("submit", "submitAsync");
+        return awaitOutcome(Submission.of(id, command, timeout));
+    }
+
+    /**
+     * Submits without waiting. The bytes are copied before this returns. Commands that are under way together may be
+     * applied in any order. Completes on a virtual thread, never exceptionally, and a heartbeat interval after
+     * {@code timeout} at the latest.
+     */
+    public CompletableFuture<SubmitOutcome<R>> submitAsync(byte[] command, Duration timeout) {
+        return Promise.of(enqueue(Submission.<R>of(command, timeout)).outcome);
+    }
+
+    /** As above, for a client that may repeat the command under its id. */
+    public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, byte[] command, Duration timeout) {
+        return Promise.of(enqueue(Submission.<R>of(id, command, timeout)).outcome);
+    }
+
+    /**
+     * Opens a session for a client; the reply is its {@link CommandId#session()}. It is valid at all members until it
+     * expires by the {@link SessionLimits}. After any other outcome, call again.
+     */
+    public SubmitOutcome<Long> openSession(Duration timeout) {
+        refuseToWaitForItself("openSession", "another thread");
+        return awaitOutcome(Submission.ofSession(timeout));
+    }
+
+    private <T extends @Nullable Object> Submission<T> enqueue(Submission<T> submission) {
+        agent.submissions().offer(submission);
+        idle.wake();
+        return submission;
+    }
+
+    private <T extends @Nullable Object> SubmitOutcome<T> awaitOutcome(Submission<T> submission) {
+        return enqueue(submission).await(agent.submissions()::obstacle);
+    }
+
+    /**
      * Waits until the state machine on this node shows every command committed before this call: what is read from it
      * after this returns {@link ReadOutcome.Readable} is linearizable (ReadIndex, thesis §6.4). Only a leader that a
      * majority confirmed after the call began can say so; a follower answers {@link Outcome.Reason#NOT_LEADER}.

@@ -87,7 +87,7 @@ final class ReceivedEntries implements EntryBatch {
 
     /** Nobody may pass over an entry that others carry out. */
     static void requireKnown(byte entryKind) {
-        if (entryKind < RaftLog.NO_OP || entryKind > RaftLog.TIME) {
+        if (entryKind < RaftLog.NO_OP || entryKind > RaftLog.SESSION) {
             throw new RaftException("the log of this group has an entry of kind " + entryKind + ", which this program "
                 + "does not know: start the program that the other members run");
         }

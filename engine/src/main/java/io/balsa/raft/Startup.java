@@ -14,6 +14,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Standing;
+import io.balsa.raft.spi.Transport;
 
 /** Prepares what the core starts with: checks the configuration against the storage and reads the recovered log. */
 final class Startup {
@@ -40,6 +41,16 @@ final class Startup {
             throw new RaftException("an unsafe recovery is for nodes of durability " + Durability.MEMORY_QUORUM
                 + "; this node's is " + identity.durability() + ": start it without, and rebuild it where it is"
                 + " damaged");
+        }
+    }
+
+    /** Refuses a transport that lacks a founder. From level 2 on the log and the peers say where members are. */
+    static void requirePeers(RaftConfig config, Members members, Transport transport) {
+        for (final int id : config.members()) {
+            if (members.level() == 1 && id != config.nodeId() && !transport.hasPeer(id)) {
+                throw new RaftException("node " + id + " is among the members " + config.members()
+                    + ", but the transport has no address for it: give both the same members");
+            }
         }
     }
 

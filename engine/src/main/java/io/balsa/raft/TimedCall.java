@@ -24,7 +24,7 @@ final class TimedCall<R> extends ApplyCall<R> {
 
     @Override
     boolean isFor(byte entryKind) {
-        return entryKind == RaftLog.TIME;
+        return entryKind == RaftLog.TIME || super.isFor(entryKind);
     }
 
     @Override

@@ -14,6 +14,7 @@ final class Warnings {
     private volatile String snapshotTrouble;
     private volatile String quorumTrouble;
     private volatile String stateTrouble;
+    private volatile boolean otherClusterIsLogged;
     private volatile Throwable thrown;
     private volatile long logThrownNs = System.nanoTime();
     private long completionSinceNs = System.nanoTime();
@@ -39,6 +40,10 @@ final class Warnings {
         logQuorumTrouble(agent.quorumTrouble());
         logStateTrouble(agent.stateTrouble());
         logThrown(agent.callers().thrown());
+        if (!otherClusterIsLogged && agent.otherCluster() != null) {
+            otherClusterIsLogged = true;
+            warn(agent.otherCluster());
+        }
     }
 
     private void logSlowApply(Applier.Slow slow) {

@@ -27,7 +27,8 @@
  *   the end        Stop, NodeThread                             members       Members, Registrar, Credentials
  *   callers for    Changes, HandOvers                           addresses     Whereabouts, Acquaintance
  *   reading        Questions, ReadAnswers, Freshness            time          ClusterTime, TimedProposals
- *   events         NodeEvents, Listeners
+ *   events         NodeEvents, Listeners                        sessions      SessionMachine, SessionTable
+ *   forwarding     Submissions, LeaderRoute, ForwardedEntries
  * </pre>
  *
  * <p>Only one thread at a time runs the loop, so its state needs no locks. {@code OffLoop} reads and writes snapshots

@@ -198,6 +198,7 @@ public final class LogDump {
             case RaftLog.COMMAND -> "command";
             case RaftLog.CONFIGURATION -> "configuration";
             case RaftLog.TIME -> "time";
+            case RaftLog.SESSION -> "session";
             default -> "kind " + kind;
         };
     }

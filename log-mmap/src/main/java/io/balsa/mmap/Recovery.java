@@ -360,7 +360,7 @@ final class Recovery {
         if (kind == RaftLog.CONFIGURATION) {
             replay.configuration(index, term, view.buffer(), Records.commandOffset(record),
                 Records.commandLength(view.buffer(), record));
-        } else if (kind > RaftLog.TIME) {
+        } else if (kind > RaftLog.SESSION) {
             throw new LogCorruptException(view.file() + " at " + payload + ": entry " + index + " of unknown kind "
                 + kind + "; start the program that wrote it");
         }

@@ -134,8 +134,8 @@ class LevelTwoTest {
 
     @Test
     void anEntryOfAnUnknownKindIsRefusedByName() {
-        change(KIND, 4);
-        assertRefused("entry 2 of unknown kind 4; start the program that wrote it");
+        change(KIND, 5);
+        assertRefused("entry 2 of unknown kind 5; start the program that wrote it");
     }
 
     /** Makes another record of the first configuration, a sound one. */

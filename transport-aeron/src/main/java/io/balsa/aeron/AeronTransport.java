@@ -191,6 +191,11 @@ public final class AeronTransport implements Transport {
     }
 
     @Override
+    public boolean hasPeer(int member) {
+        return peers.containsKey(member);
+    }
+
+    @Override
     public int poll(FrameHandler handler, int limit) {
         return control.poll(handler, limit) + append.poll(handler, limit) + snapshot.poll(handler, limit);
     }

@@ -22,6 +22,8 @@ public interface RaftLog extends AutoCloseable {
     byte CONFIGURATION = 2;
     /** Tells the state machine the time, in 8 bytes: milliseconds since 1970, lowest byte first; see {@link Timed}. */
     byte TIME = 3;
+    /** Opens a client session, or carries a command of one; from level 2 on. */
+    byte SESSION = 4;
     /** No group is configured for longer commands than this: 2 MiB with room for a header. */
     int MAX_COMMAND_BYTES = (2 << 20) - 64;
 
@@ -71,7 +73,7 @@ public interface RaftLog extends AutoCloseable {
      * Appends after {@link #lastIndex()}. The bytes are copied before the call returns. Readable at once.
      *
      * @param term at least the term of the last entry
-     * @param kind {@link #NO_OP}, {@link #COMMAND}, {@link #CONFIGURATION} or {@link #TIME}
+     * @param kind {@link #NO_OP}, {@link #COMMAND}, {@link #CONFIGURATION}, {@link #TIME} or {@link #SESSION}
      * @return the index of the entry
      * @throws StorageException         when the log is poisoned; nothing was appended
      * @throws IllegalArgumentException for a command longer than {@link #maxCommandLength()}

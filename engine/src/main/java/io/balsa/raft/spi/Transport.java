@@ -89,6 +89,11 @@ public interface Transport extends AutoCloseable {
         return false;
     }
 
+    /** Whether frames may be offered to this member. A node asks at its start, to refuse members that do not fit. */
+    default boolean hasPeer(int member) {
+        return true;
+    }
+
     /** This member is no peer any more: nothing is offered to it from now on. */
     default void forget(int peer) {
     }

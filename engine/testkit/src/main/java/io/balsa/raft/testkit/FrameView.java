@@ -6,6 +6,7 @@ import io.balsa.raft.wire.AppendResultDecoder;
 import io.balsa.raft.wire.BooleanType;
 import io.balsa.raft.wire.ClockDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.InstallSnapshotDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -23,7 +24,7 @@ public final class FrameView {
     /** What a frame is, by Figure 2's names. */
     public enum Kind {
         HELLO, REQUEST_VOTE, VOTE, APPEND_ENTRIES, APPEND_PART, APPEND_RESULT, INSTALL_SNAPSHOT, SNAPSHOT_RESULT,
-        READMISSION, TIMEOUT_NOW, READ_QUESTION, READ_ANSWER, CLOCK
+        READMISSION, TIMEOUT_NOW, READ_QUESTION, READ_ANSWER, CLOCK, FORWARD
     }
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -41,6 +42,7 @@ public final class FrameView {
     private final ReadQuestionDecoder readQuestion = new ReadQuestionDecoder();
     private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
     private final ClockDecoder clock = new ClockDecoder();
+    private final ForwardDecoder forward = new ForwardDecoder();
 
     private Kind kind;
     private int from;
@@ -133,6 +135,11 @@ public final class FrameView {
                 address(clock.wrapAndApplyHeader(buffer, offset, header).envelope());
                 term = 0;
             }
+            case ForwardDecoder.TEMPLATE_ID -> {
+                kind = Kind.FORWARD;
+                address(forward.wrapAndApplyHeader(buffer, offset, header).envelope());
+                term = 0;
+            }
             default -> throw new IllegalArgumentException("no such message: template " + header.templateId());
         }
     }
@@ -213,6 +220,7 @@ public final class FrameView {
             case READ_QUESTION -> "ReadQuestion " + readQuestion.number();
             case READ_ANSWER -> "ReadAnswer " + readAnswer.number() + " up to " + readAnswer.readIndex();
             case CLOCK -> "Clock " + clock.millis();
+            case FORWARD -> "Forward " + forward.ticket() + " from byte " + forward.partOffset();
             case TIMEOUT_NOW -> "TimeoutNow term=" + term + " last=" + timeoutNow.lastLogIndex();
             case SNAPSHOT_RESULT -> "SnapshotResult term=" + term + " last=" + snapshotResult.lastIncludedIndex()
                 + " wants " + snapshotResult.position();

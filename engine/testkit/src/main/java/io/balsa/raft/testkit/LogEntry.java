@@ -95,6 +95,7 @@ public final class LogEntry {
         return index + "/" + term + switch (kind) {
             case RaftLog.COMMAND -> ":" + Long.toHexString(content);
             case RaftLog.CONFIGURATION -> ":configuration " + Long.toHexString(content);
+            case RaftLog.SESSION -> ":session " + Long.toHexString(content);
             case RaftLog.TIME -> ":time " + Long.toHexString(content);
             default -> ":no-op";
         };

@@ -31,6 +31,7 @@ final class SimClients<R> {
     private final boolean readings;
     private boolean stopped;
     private long number;
+    private long lent;
     private long bytes;
     private long rejected;
     private long readable;
@@ -80,6 +81,19 @@ final class SimClients<R> {
         if (leaders > 1) {
             world.nodes().stream().filter(SimNode::leads).forEach(this::read);
         }
+    }
+
+    /** Makes a command for another kind of client, and allows it to be applied once. */
+    byte[] nextCommand(int maxLength) {
+        final byte[] command = commands.next(random, ++number, bytes < BYTES_PER_RUN ? maxLength : 64);
+        lent++;
+        bytes += command.length;
+        outcomes.onOffered(Mix.bytes(new UnsafeBuffer(command), 0, command.length));
+        return command;
+    }
+
+    ClientOutcomes outcomes() {
+        return outcomes;
     }
 
     void stop() {
@@ -174,7 +188,7 @@ final class SimClients<R> {
 
     /** Never answered, or answered that it is not known. */
     long indeterminate() {
-        return number - rejected - acknowledged();
+        return number - lent - rejected - acknowledged();
     }
 
     long readable() {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Deciders;
 import io.balsa.raft.testkit.checks.Violation;
@@ -34,6 +35,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final Nemesis<R> nemesis;
     private final SimClients<R> clients;
     private final Optional<Operator<R>> operator;
+    private final Optional<SimSessions<R>> sessions;
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
         this.simulation = simulation;
@@ -49,6 +51,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.nemesis = new Nemesis<>(this, random.split(), plan.faults().strikes());
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));
+        this.sessions = simulation.replies().map(codec -> new SimSessions<>(world, plan, clients, codec));
     }
 
     /** Plays the seed. */
@@ -58,10 +61,12 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             turnOneClock();
             world.startWithin(plan.timeoutNs());
             clients.start();
+            sessions.ifPresent(SimSessions::start);
             nemesis.start();
             operator.ifPresent(Operator::start);
             world.runUntil(plan.chaosNs());
             final long recovery = recover();
+            sessions.ifPresent(all -> all.requireService(this::members));
             return report(recovery);
         } catch (Violation | IllegalStateException | IndexOutOfBoundsException | NullPointerException broken) {
             final String when = " [seed " + plan.seed() + ", event " + schedule.executed() + ", "
@@ -83,6 +88,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private long recover() {
         world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
         clients.stop();
+        sessions.ifPresent(SimSessions::stop);
         operator.ifPresent(Operator::stop);
         final long start = schedule.now();
         world.setFaults(Faults.none());
@@ -217,6 +223,16 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public void onFirstApplied(SimNode<R> node, long index, long content) {
         clients.onFirstApplied(node.id(), content);
+    }
+
+    @Override
+    public StateMachine<R> wrap(StateMachine<R> machine) {
+        return sessions.map(all -> all.wrap(machine)).orElse(machine);
+    }
+
+    @Override
+    public boolean hasSessions() {
+        return sessions.isPresent();
     }
 
     @Override

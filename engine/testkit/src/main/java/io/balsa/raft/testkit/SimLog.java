@@ -178,7 +178,7 @@ public final class SimLog implements RaftLog {
         if (length > disk.maxCommandLength()) {
             throw new IllegalArgumentException("command of " + length + " bytes, at most " + disk.maxCommandLength());
         }
-        if (term < 1 || kind < NO_OP || kind > TIME
+        if (term < 1 || kind < NO_OP || kind > SESSION
             || (memory.last() != null && term < memory.last().term())) {
             throw new Violation("append of term " + term + ", kind " + kind + " after " + memory.last());
         }

@@ -56,7 +56,8 @@ final class SimProcess<R> implements StateMachine<R> {
         this.log = node.disk().openLog();
         this.endpoint = world.network().connect(node.id(), killSwitch, this::wake);
         this.agent = new RaftAgent<>(node.config().withUnsafeRecovery(node.disk().recoversUnsafely()), storage,
-            endpoint, machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this,
+            endpoint,
+            world.story().wrap(machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this),
             this::runOffLoop, random, node.clock());
         this.status = agent.status();
     }

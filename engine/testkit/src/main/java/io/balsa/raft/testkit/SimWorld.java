@@ -69,6 +69,16 @@ final class SimWorld<R> {
         default void onFirstApplied(SimNode<R> node, long index, long content) {
         }
 
+        /** Returns what a node is started with, given the machine that the checks watch. */
+        default StateMachine<R> wrap(StateMachine<R> machine) {
+            return machine;
+        }
+
+        /** Whether the digests of snapshots cover sessions, beside the state that the checks watch. */
+        default boolean hasSessions() {
+            return false;
+        }
+
         /** Whether a storage failure of this node is of our making. */
         default boolean mayFail(SimNode<R> node) {
             return node.disk().hasFailed();
@@ -369,7 +379,9 @@ final class SimWorld<R> {
         public void onSnapshot(int node, SnapshotStore.Snapshot snapshot) {
             note(node, "saves ", snapshot);
             snapshots++;
-            guarded(() -> stateMachineSafety.holdsState(node, snapshot.index(), snapshot.stateHash()));
+            if (!story.hasSessions()) {
+                guarded(() -> stateMachineSafety.holdsState(node, snapshot.index(), snapshot.stateHash()));
+            }
         }
 
         @Override

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.Violation;
@@ -28,11 +29,12 @@ import io.balsa.raft.testkit.checks.Violation;
  * @param newcomers  so many servers more than the group is founded with; where there are any, its members change all
  *                   the time
  * @param readings   whether clients read by each {@link io.balsa.raft.Reading}, wherever they are; else at the leader
+ * @param replies    present where clients also submit in sessions, at any server
  * @param <R>        the state machine's result
  */
 public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                             Durability durability, LongFunction<String> replay, int newcomers,
-                            boolean readings) {
+                            boolean readings, Optional<Codec<R>> replies) {
     public Simulation {
         groupSizes = List.copyOf(groupSizes);
     }
@@ -40,7 +42,7 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
     /** Of a group whose members stay the same. */
     public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                       Durability durability, LongFunction<String> replay) {
-        this(machine, commands, groupSizes, durability, replay, 0, false);
+        this(machine, commands, groupSizes, durability, replay, 0, false, Optional.empty());
     }
 
     public static <R> Simulation<R> of(Supplier<? extends StateMachine<R>> machine, Commands commands) {
@@ -54,24 +56,33 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
     }
 
     public Simulation<R> withGroupSizes(Integer... sizes) {
-        return new Simulation<>(machine, commands, List.of(sizes), durability, replay, newcomers, readings);
+        return new Simulation<>(machine, commands, List.of(sizes), durability, replay, newcomers, readings, replies);
     }
 
     public Simulation<R> withDurability(Durability whenEntriesCount) {
-        return new Simulation<>(machine, commands, groupSizes, whenEntriesCount, replay, newcomers, readings);
+        return new Simulation<>(machine, commands, groupSizes, whenEntriesCount, replay, newcomers, readings, replies);
     }
 
     public Simulation<R> withNewcomers(int servers) {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, servers, readings);
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, servers, readings, replies);
     }
 
     /** Clients read at any server, and ask for as new a state as each {@link io.balsa.raft.Reading} promises. */
     public Simulation<R> withReadings() {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true);
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies);
+    }
+
+    /**
+     * Gives the machine sessions, as {@link io.balsa.raft.ExactlyOnce} does. Clients also submit at any server and
+     * repeat commands at others; each must be applied once at most, and answered with its own reply.
+     */
+    public Simulation<R> withSessions(Codec<R> codec) {
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings,
+            Optional.of(codec));
     }
 
     public Simulation<R> withReplay(LongFunction<String> command) {
-        return new Simulation<>(machine, commands, groupSizes, durability, command, newcomers, readings);
+        return new Simulation<>(machine, commands, groupSizes, durability, command, newcomers, readings, replies);
     }
 
     /** Plays one seed: faults first, then a healthy world in which the group must recover. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.LogEntry;
 import io.balsa.raft.testkit.LogImage;
 
@@ -34,6 +35,9 @@ public final class StateMachineSafety {
             }
         }
         final LogEntry entry = log.get(index);
+        if (entry != null && entry.kind() == RaftLog.SESSION && entry.term() == term) {
+            return; // the machine sees a part of it, which must be a command that a client has offered
+        }
         if (entry == null || !entry.isCommand() || entry.content() != content || entry.term() != term) {
             throw new Violation("n" + node + " applies " + index + "/" + term + ":" + Long.toHexString(content)
                 + ", its log has " + entry);
@@ -78,6 +82,12 @@ public final class StateMachineSafety {
                 + " of the state after index " + index + ", where those who applied all of it have "
                 + applied.get((int) last));
         }
+    }
+
+    /** Whether the command with this digest was applied at {@code index}. */
+    public boolean wasAppliedAt(long index, long content) {
+        return index < applied.size() && applied.get((int) index) != null
+            && applied.get((int) index).content == content;
     }
 
     /** What the machine replied at {@code index}, null if nothing was applied there. */

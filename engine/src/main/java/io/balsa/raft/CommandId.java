@@ -1,0 +1,31 @@
+package io.balsa.raft;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Names a command of a client, which may repeat it under that name at any member. The first command that is committed
+ * under a name is applied; each later one receives its reply, whatever its bytes.
+ *
+ * @param session         from {@link RaftNode#openSession}
+ * @param sequence        rises with each new command of the session, from 1; gaps are allowed
+ * @param firstUnanswered the lowest sequence that the client may still repeat. The group discards older replies and
+ *                        applies no older command from here on
+ */
+@NullMarked
+public record CommandId(long session, long sequence, long firstUnanswered) {
+    public CommandId {
+        if (!areInRange(sequence, firstUnanswered)) {
+            throw new IllegalArgumentException("command id: sequence is at least 1 and firstUnanswered is 1 to sequence"
+                + ", not " + sequence + " and " + firstUnanswered);
+        }
+    }
+
+    /** Names the command of a client that sends one at a time. */
+    public CommandId(long session, long sequence) {
+        this(session, sequence, sequence);
+    }
+
+    static boolean areInRange(long sequence, long firstUnanswered) {
+        return firstUnanswered >= 1 && firstUnanswered <= sequence;
+    }
+}

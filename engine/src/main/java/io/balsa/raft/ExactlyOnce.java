@@ -1,0 +1,43 @@
+package io.balsa.raft;
+
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Adds client sessions to a state machine (thesis §6.3), so that {@link RaftNode#submit} works at every member.
+ *
+ * <pre>{@code member.start(ExactlyOnce.of(new Tally(), Codec.LONG))}</pre>
+ *
+ * <p>The sessions belong to the replicated state, its snapshots and its digest. Until the first session is opened,
+ * snapshots and digests are those of the machine alone. So a group that runs adopts sessions by a rolling restart, and
+ * submits once all members have them. {@link RaftNode#propose} works as before and bypasses the sessions.
+ */
+@NullMarked
+public final class ExactlyOnce {
+    /** A submitted command must be shorter than {@link RaftConfig#maxCommandBytes()} by this many bytes. */
+    public static final int HEADER_BYTES = SessionEntry.COMMAND_HEADER;
+
+    private ExactlyOnce() {
+    }
+
+    /** As {@link #of(StateMachine, Codec, SessionLimits)}, with the default limits. */
+    public static <R> StateMachine<R> of(StateMachine<R> machine, Codec<R> replies) {
+        return of(machine, replies, SessionLimits.DEFAULT);
+    }
+
+    /**
+     * Returns the machine with sessions. Start the node with the result itself: another wrapper would hide them.
+     *
+     * @param machine may be {@link Timed}
+     * @param replies stores replies for repeated commands; it is never given null
+     */
+    public static <R> StateMachine<R> of(StateMachine<R> machine, Codec<R> replies, SessionLimits limits) {
+        if (machine instanceof SessionMachine) {
+            throw new IllegalArgumentException("machine: it has sessions already; call ExactlyOnce.of once");
+        }
+        return machine instanceof Timed ? new SessionMachine.WithTime<>(machine, replies, limits)
+            : new SessionMachine<>(machine, replies, limits);
+    }
+}

@@ -1,0 +1,64 @@
+package io.balsa.raft;
+
+import io.balsa.raft.core.RaftCore;
+
+/** Carries session entries to the leader: over the network, or directly where this member leads. */
+final class LeaderRoute {
+    private static final int NONE = Outcome.Rejected.NO_LEADER;
+
+    private final RaftCore core;
+    private final Links links;
+    private final Credentials credentials;
+    private final Outbox outbox;
+    private final ForwardedEntries own;
+    private int leader = NONE;
+    private long term;
+    private volatile SubmitOutcome.Reason obstacle = SubmitOutcome.Reason.NO_LEADER;
+
+    LeaderRoute(RaftCore core, Links links, Credentials credentials, Outbox outbox, ForwardedEntries own) {
+        this.core = core;
+        this.links = links;
+        this.credentials = credentials;
+        this.outbox = outbox;
+        this.own = own;
+    }
+
+    /** Looks for the leader. Returns whether the route has changed, so that all that was sent may be lost. */
+    boolean update() {
+        final int before = leader;
+        final long termBefore = term;
+        term = core.currentTerm();
+        leader = NONE;
+        if (core.leaderId() != NONE && !own.levelAllowsSessions()) {
+            obstacle = SubmitOutcome.Reason.NOT_UPGRADED;
+        } else if (core.takesCommands() && own.diskIsFull()) {
+            obstacle = SubmitOutcome.Reason.DISK_FULL;
+        } else {
+            obstacle = SubmitOutcome.Reason.NO_LEADER;
+            leader = core.takesCommands() || isReachable(core.leaderId()) ? core.leaderId() : NONE;
+        }
+        return leader != before || term != termBefore;
+    }
+
+    private boolean isReachable(int peer) {
+        final int row = peer == NONE ? -1 : links.rowOf(peer);
+        return row >= 0 && links.isKnown(row) && credentials.knowsLevel(row);
+    }
+
+    boolean isOpen() {
+        return leader != NONE;
+    }
+
+    /** Why an entry that is still unsent has had to wait. Any thread. */
+    SubmitOutcome.Reason obstacle() {
+        return obstacle;
+    }
+
+    /** Sends an entry from this offset on. Returns the offset that it has reached. */
+    int send(long ticket, byte[] entry, int offset) {
+        if (core.takesCommands()) {
+            return own.offerOwn(entry) ? entry.length : 0;
+        }
+        return outbox.forward(links.rowOf(leader), ticket, entry, offset);
+    }
+}

@@ -1,0 +1,83 @@
+package io.balsa.raft;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.nio.ByteBuffer;
+
+import io.balsa.raft.spi.RaftLog;
+import org.agrona.DirectBuffer;
+
+/**
+ * Writes and reads log entries of kind {@link RaftLog#SESSION}. Little endian:
+ *
+ * <pre>
+ *  open      | 1 | origin 8 | ticket 8 | sessions 4 | replies 4 |
+ *  command   | 2 | origin 8 | ticket 8 | session 8 | sequence 8 | firstUnanswered 8 | command |
+ * </pre>
+ *
+ * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller.
+ */
+record SessionEntry(DirectBuffer buffer, int offset, int length) {
+    static final int COMMAND_HEADER = 41;
+
+    private static final byte OPEN = 1;
+    private static final byte COMMAND = 2;
+    private static final int ORIGIN = 1;
+    private static final int TICKET = 9;
+    private static final int SESSIONS = 17;
+    private static final int REPLIES = 21;
+    private static final int OPEN_LENGTH = 25;
+    private static final int SESSION = 17;
+    private static final int SEQUENCE = 25;
+    private static final int FIRST_UNANSWERED = 33;
+
+    static byte[] open(long origin, long ticket, SessionLimits limits) {
+        return begin(OPEN_LENGTH, OPEN, origin, ticket).putInt(limits.sessions()).putInt(limits.replies()).array();
+    }
+
+    static byte[] command(long origin, long ticket, CommandId id, byte[] command) {
+        return begin(COMMAND_HEADER + command.length, COMMAND, origin, ticket).putLong(id.session())
+            .putLong(id.sequence()).putLong(id.firstUnanswered()).put(command).array();
+    }
+
+    private static ByteBuffer begin(int length, byte operation, long origin, long ticket) {
+        return ByteBuffer.allocate(length).order(LITTLE_ENDIAN).put(operation).putLong(origin).putLong(ticket);
+    }
+
+    /** Whether a member can have written these bytes. The other methods rely on it. */
+    boolean isWellFormed() {
+        if (length == OPEN_LENGTH) {
+            return opens() && SessionLimits.areInRange(intAt(SESSIONS), intAt(REPLIES));
+        }
+        return length >= COMMAND_HEADER && buffer.getByte(offset) == COMMAND
+            && CommandId.areInRange(longAt(SEQUENCE), longAt(FIRST_UNANSWERED));
+    }
+
+    boolean opens() {
+        return buffer.getByte(offset) == OPEN;
+    }
+
+    long origin() {
+        return longAt(ORIGIN);
+    }
+
+    long ticket() {
+        return longAt(TICKET);
+    }
+
+    SessionLimits limits() {
+        return new SessionLimits(intAt(SESSIONS), intAt(REPLIES));
+    }
+
+    CommandId id() {
+        return new CommandId(longAt(SESSION), longAt(SEQUENCE), longAt(FIRST_UNANSWERED));
+    }
+
+    private long longAt(int field) {
+        return buffer.getLong(offset + field, LITTLE_ENDIAN);
+    }
+
+    private int intAt(int field) {
+        return buffer.getInt(offset + field, LITTLE_ENDIAN);
+    }
+}

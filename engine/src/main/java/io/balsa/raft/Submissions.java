@@ -1,0 +1,216 @@
+package io.balsa.raft;
+
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Queue;
+import java.util.stream.Stream;
+
+/**
+ * Sends this member's submissions to the leader until they are applied here. The leader sends no answer: the member
+ * recognises its entries in the log, and its own state machine computes the reply. Repeating an entry is always safe,
+ * so each is sent again to a new leader, and after a silence. Belongs to the loop, except where it says otherwise.
+ */
+final class Submissions {
+    private static final long NO_SESSION = 0;
+    private static final int PER_CYCLE = 1024;
+    private static final int MOST_DOUBLINGS = 3;
+
+    private final SubmissionQueue queue;
+    private final LeaderRoute route;
+    private final SessionLimits limits;
+    private final long origin;
+    private final long resendNs;
+    private final Queue<Submission<?>> awaitingSession = new ArrayDeque<>();
+    /** Those that have an entry, by rising ticket. */
+    private final LinkedHashMap<Long, Submission<?>> pending = new LinkedHashMap<>();
+    /** Those of them that are to be sent, or sent again. */
+    private final Queue<Submission<?>> unsent = new ArrayDeque<>();
+    private long lastTicket;
+    private long ownSession = NO_SESSION;
+    /** The request for the member's own session while it is under way, else null. */
+    private Submission<Long> opening;
+
+    /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
+    Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin) {
+        this.route = route;
+        this.limits = limits;
+        this.origin = origin;
+        queue = new SubmissionQueue(config);
+        resendNs = config.electionTimeout().toNanos();
+    }
+
+    /** Takes a submission or rejects it. Any thread. */
+    void offer(Submission<?> submission) {
+        queue.offer(submission);
+    }
+
+    /** Why a submission that is still unsent has had to wait. Any thread. */
+    SubmitOutcome.Reason obstacle() {
+        return route.obstacle();
+    }
+
+    /** Takes new submissions and sends what is due. Returns how much was done. */
+    int doWork(long nowNs) {
+        final int taken = take(nowNs);
+        if (pending.isEmpty()) {
+            unsent.clear();
+            return taken;
+        }
+        if (route.update()) {
+            unsent.clear();
+            for (final Submission<?> submission : pending.values()) {
+                submission.attempts = 0;
+                schedule(submission);
+            }
+        }
+        int sent = 0;
+        while (sent < PER_CYCLE && route.isOpen() && !unsent.isEmpty() && send(unsent.peek(), nowNs)) {
+            unsent.remove();
+            sent++;
+        }
+        return taken + sent;
+    }
+
+    private int take(long nowNs) {
+        for (int taken = 0; taken < PER_CYCLE; taken++) {
+            final Submission<?> submission = queue.poll();
+            if (submission == null) {
+                return taken;
+            }
+            submission.takenNs = nowNs;
+            begin(submission);
+        }
+        return PER_CYCLE;
+    }
+
+    private void begin(Submission<?> submission) {
+        if (submission.usesOwnSession() && ownSession == NO_SESSION) {
+            awaitingSession.add(submission);
+            if (opening == null) {
+                opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
+                begin(opening);
+            }
+            return;
+        }
+        final long ticket = ++lastTicket;
+        pending.put(ticket, submission);
+        submission.ticket = ticket;
+        submission.session = ownSession;
+        if (submission.command == null) {
+            submission.entry = SessionEntry.open(origin, ticket, limits);
+        } else {
+            final CommandId id = submission.usesOwnSession()
+                ? new CommandId(ownSession, ticket, pending.firstEntry().getKey()) : submission.id;
+            submission.entry = SessionEntry.command(origin, ticket, id, submission.command);
+        }
+        schedule(submission);
+    }
+
+    private void schedule(Submission<?> submission) {
+        submission.sentBytes = 0;
+        unsent.add(submission);
+    }
+
+    /** Returns false when the rest of the entry has to wait for room. */
+    private boolean send(Submission<?> submission, long nowNs) {
+        if (!submission.claimForSending()) {
+            return true;
+        }
+        submission.sentBytes = route.send(submission.ticket, submission.entry, submission.sentBytes);
+        submission.sentNs = nowNs;
+        return submission.sentBytes == submission.entry.length;
+    }
+
+    boolean haveUnsent() {
+        return !unsent.isEmpty();
+    }
+
+    /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
+    void checkTimers(long nowNs) {
+        if (pending.isEmpty()) {
+            return;
+        }
+        awaitingSession.removeIf(submission -> isOver(submission, nowNs));
+        if (opening != null && awaitingSession.isEmpty()) {
+            pending.remove(opening.ticket);
+            unsent.remove(opening);
+            opening = null;
+        }
+        pending.values().removeIf(submission -> isOver(submission, nowNs));
+        unsent.removeIf(submission -> submission.outcome.isDone());
+        for (final Submission<?> submission : pending.values()) {
+            if (submission.sentBytes == submission.entry.length
+                && nowNs - submission.sentNs >= resendNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
+                submission.attempts++;
+                schedule(submission);
+            }
+        }
+    }
+
+    private boolean isOver(Submission<?> submission, long nowNs) {
+        if (!submission.outcome.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
+            return false;
+        }
+        queue.release(submission);
+        submission.abandon(obstacle(), SubmitOutcome.Cause.TIMEOUT);
+        return true;
+    }
+
+    /** An entry of any member's submission was applied. */
+    void applied(SessionMachine.Answer answer) {
+        final Submission<?> submission = answer.origin() == origin ? pending.remove(answer.ticket()) : null;
+        if (submission == null) {
+            return;
+        }
+        if (submission == opening) {
+            opening.answer(answer.outcome());
+            opened(opening.outcome.join());
+        } else if (submission.usesOwnSession() && answer.outcome() instanceof SubmitOutcome.Unknown<?> unknown
+            && unknown.cause() == SubmitOutcome.Cause.SESSION_EXPIRED) {
+            expired(submission, unknown);
+        } else {
+            finish(submission, answer.outcome());
+        }
+    }
+
+    private void opened(SubmitOutcome<Long> outcome) {
+        ownSession = ((SubmitOutcome.Applied<Long>) outcome).reply();
+        opening = null;
+        while (!awaitingSession.isEmpty()) {
+            begin(awaitingSession.remove());
+        }
+    }
+
+    /** A member that saw every entry knows that the command was never applied, and moves it to a new session. */
+    private void expired(Submission<?> submission, SubmitOutcome<?> unknown) {
+        if (submission.session == ownSession) {
+            ownSession = NO_SESSION;
+        }
+        if (submission.mayBeInSnapshot) {
+            finish(submission, unknown);
+        } else {
+            if (submission.sentBytes < submission.entry.length) {
+                unsent.remove(submission);
+            }
+            begin(submission);
+        }
+    }
+
+    private void finish(Submission<?> submission, SubmitOutcome<?> outcome) {
+        queue.release(submission);
+        submission.answer(outcome);
+    }
+
+    /** The state was replaced by a snapshot's. */
+    void restored() {
+        pending.values().forEach(submission -> submission.mayBeInSnapshot = true);
+    }
+
+    /** Takes nothing more, and answers all callers. */
+    void stop() {
+        queue.stop();
+        Stream.concat(awaitingSession.stream(), pending.values().stream())
+            .forEach(submission -> submission.abandon(SubmitOutcome.Reason.STOPPED, SubmitOutcome.Cause.STOPPED));
+    }
+}

@@ -1,0 +1,83 @@
+package io.balsa.raft;
+
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What became of a command that was given to {@link RaftNode#submit}. In each case it is applied once at most.
+ *
+ * @param <R> the state machine's result
+ */
+@NullMarked
+public sealed interface SubmitOutcome<R extends @Nullable Object> {
+    /**
+     * Returns the reply.
+     *
+     * @throws RaftException when there is none; the message says whether the command may have been applied
+     */
+    default R orElseThrow() {
+        return switch (this) {
+            case Applied<R> applied -> applied.reply();
+            case Rejected<R> rejected -> throw new RaftException("the command was not sent: " + rejected.reason().text);
+            case Unknown<R> unknown ->
+                throw new RaftException("the command may have been applied: " + unknown.cause().text);
+        };
+    }
+
+    /** The command was applied at {@code index}, and this member's state shows it. */
+    record Applied<R extends @Nullable Object>(long index, R reply) implements SubmitOutcome<R> {
+    }
+
+    /** This call has no effect. An earlier call with the same {@link CommandId} may have had one. */
+    record Rejected<R extends @Nullable Object>(Reason reason) implements SubmitOutcome<R> {
+    }
+
+    /** The command may have been applied, or may yet be. */
+    record Unknown<R extends @Nullable Object>(Cause cause) implements SubmitOutcome<R> {
+    }
+
+    /** Why a command was never sent. */
+    enum Reason {
+        /** The time ran out before a leader could be given the command. */
+        NO_LEADER("no leader was reached in time; check that a majority of the members runs"),
+        /** The time ran out while the group was at level 1, which has no sessions. */
+        NOT_UPGRADED("the group is at level 1; start all members with this version, and ask for Change.upgrade()"),
+        /** Too many commands or bytes are under way at this member. */
+        OVERLOADED("too much is under way; try again later"),
+        /** Longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
+        TOO_LARGE("it is longer than maxCommandBytes allows"),
+        /** The time ran out while this member led with a full disk. */
+        DISK_FULL("the leader's disk is full; free some space"),
+        /** The node is closed or has stopped. */
+        STOPPED("the node has stopped"),
+        /** The calling thread was interrupted. */
+        INTERRUPTED("the caller was interrupted");
+
+        private final String text;
+
+        Reason(String text) {
+            this.text = text;
+        }
+    }
+
+    /** Why an outcome is unknown. After the first three, a repetition under the same {@link CommandId} finds it out. */
+    enum Cause {
+        /** The caller's time ran out. */
+        TIMEOUT("the time ran out"),
+        /** The node stopped while the command was under way. */
+        STOPPED("the node has stopped"),
+        /** The calling thread was interrupted. */
+        INTERRUPTED("the caller was interrupted"),
+        /** The group has no such session. An earlier attempt may have been applied; no later one will be. */
+        SESSION_EXPIRED("its session has expired; read the state, and open another session"),
+        /** The session has moved past this sequence, or this member's codec cannot read the stored reply. */
+        REPLY_GONE("its reply is discarded or unreadable here; read the state");
+
+        private final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+    }
+}

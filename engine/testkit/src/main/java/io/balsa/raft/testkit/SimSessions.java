@@ -1,0 +1,184 @@
+package io.balsa.raft.testkit;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.RaftAgent;
+import io.balsa.raft.SessionLimits;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.checks.Violation;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Clients that submit at any node: some leave the repeating to the node, others hold a session and repeat a command
+ * at several nodes at once. A command is applied once at most, never after a rejection, and answered with its reply.
+ */
+final class SimSessions<R> {
+    private static final int CLIENTS = 3;
+    /** The longest that a client waits, in election timeouts. */
+    private static final int PATIENCE = 12;
+
+    private final SimWorld<R> world;
+    private final Plan plan;
+    private final SimClients<R> commands;
+    private final Codec<R> codec;
+    private final RandomGenerator random;
+    private final boolean tightLimits;
+    private final List<Client> clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
+    private boolean stopped;
+
+    SimSessions(SimWorld<R> world, Plan plan, SimClients<R> commands, Codec<R> codec) {
+        this.world = world;
+        this.plan = plan;
+        this.commands = commands;
+        this.codec = codec;
+        random = world.newRandom();
+        tightLimits = random.nextBoolean();
+    }
+
+    /** In every other run sessions expire all the time, and each process is given other limits. */
+    StateMachine<R> wrap(StateMachine<R> machine) {
+        return ExactlyOnce.of(machine, codec,
+            tightLimits ? new SessionLimits(2 + random.nextInt(8), 2 + random.nextInt(30)) : SessionLimits.DEFAULT);
+    }
+
+    void start() {
+        world.schedule().after(random.nextLong(2 * plan.meanOfferNs() + 1), () -> {
+            if (!stopped) {
+                final SimNode<R> node = world.nodes().get(random.nextInt(world.nodes().size()));
+                if (node.process().filter(SimProcess::isAwake).isPresent()) {
+                    final Duration timeout = Duration.ofNanos(random.nextLong(PATIENCE * plan.timeoutNs()));
+                    clients.get(random.nextInt(CLIENTS)).step(node, timeout);
+                    for (int left = random.nextInt(3); left > 0; left--) {
+                        submit(node, timeout, outcome -> {});
+                    }
+                }
+                start();
+            }
+        });
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    /** In a healthy group of level 2, each member must have a command applied. */
+    void requireService(Supplier<List<SimNode<R>>> members) {
+        final long patienceNs = PATIENCE * plan.timeoutNs();
+        world.runUntil(world.schedule().now() + patienceNs + plan.timeoutNs()); // earlier submissions end
+        for (final SimNode<R> node : members.get()) {
+            if (node.process().filter(process -> process.status().members().membership().level() > 1).isPresent()) {
+                final List<SubmitOutcome<R>> outcome = new ArrayList<>();
+                submit(node, Duration.ofNanos(patienceNs), outcome::add);
+                final long endNs = world.schedule().now() + 2 * patienceNs;
+                while (outcome.isEmpty() && world.runNext(endNs)) {
+                    // until it is answered
+                }
+                if (outcome.isEmpty() || !(outcome.getFirst() instanceof SubmitOutcome.Applied)) {
+                    throw new Violation("Liveness: n" + node.id() + " answers " + outcome + " in a healthy group");
+                }
+            }
+        }
+    }
+
+    private byte[] nextCommand() {
+        return commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES);
+    }
+
+    private void submit(SimNode<R> node, Duration timeout, Consumer<SubmitOutcome<R>> then) {
+        final byte[] command = nextCommand();
+        call(node, agent -> agent.submit(command, timeout), outcome -> {
+            check(node, command, outcome);
+            if (outcome instanceof SubmitOutcome.Rejected<R> rejected) {
+                commands.outcomes().onRejected(node.id(), digest(command), rejected.reason().name());
+            }
+            requireReply(node, outcome);
+            then.accept(outcome);
+        });
+    }
+
+    private <T> void call(SimNode<R> node, Function<RaftAgent<R>, CompletableFuture<T>> call, Consumer<T> then) {
+        final SimProcess<R> process = node.process().orElseThrow();
+        process.onAccepted();
+        process.wake();
+        final CompletableFuture<Void> unused = call.apply(process.agent()).thenAccept(outcome -> {
+            process.onAnswered();
+            world.note(node.id(), "answers ", outcome);
+            world.guarded(() -> then.accept(outcome));
+        });
+    }
+
+    private void check(SimNode<R> node, byte[] command, SubmitOutcome<R> outcome) {
+        if (outcome instanceof SubmitOutcome.Applied<R> applied
+            && !(world.applied().wasAppliedAt(applied.index(), digest(command))
+                && Objects.equals(world.applied().replyAt(applied.index()), applied.reply()))) {
+            throw new Violation("n" + node.id() + " answers " + applied + ", which is another command or reply: the"
+                + " reply there was " + world.applied().replyAt(applied.index()));
+        }
+        if (!tightLimits && isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED)) {
+            throw new Violation("n" + node.id() + " has lost a session within the limits");
+        }
+    }
+
+    private void requireReply(SimNode<R> node, SubmitOutcome<R> outcome) {
+        if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
+            throw new Violation("n" + node.id() + " has discarded, or cannot decode, a reply that a client waits for");
+        }
+    }
+
+    private static boolean isUnknown(SubmitOutcome<?> outcome, SubmitOutcome.Cause cause) {
+        return outcome instanceof SubmitOutcome.Unknown<?> unknown && unknown.cause() == cause;
+    }
+
+    private static long digest(byte[] command) {
+        return Mix.bytes(new UnsafeBuffer(command), 0, command.length);
+    }
+
+    /** Repeats one command until it hears the reply. It misses half of the replies, as over a bad connection. */
+    private final class Client {
+        /** Null while the client has no session. */
+        private CommandId id;
+        private byte[] command;
+
+        void step(SimNode<R> node, Duration timeout) {
+            if (id == null) {
+                call(node, agent -> agent.openSession(timeout), outcome -> {
+                    if (id == null && outcome instanceof SubmitOutcome.Applied<Long> opened) {
+                        begin(opened.reply(), 1);
+                    }
+                });
+                return;
+            }
+            final CommandId sentId = id;
+            final byte[] sent = command;
+            call(node, agent -> agent.submit(sentId, sent, timeout), outcome -> {
+                check(node, sent, outcome);
+                if (sentId.equals(id)) {
+                    requireReply(node, outcome);
+                    if (outcome instanceof SubmitOutcome.Applied && random.nextBoolean()) {
+                        begin(id.session(), id.sequence() + 1);
+                    } else if (isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED)) {
+                        id = null;
+                    }
+                }
+            });
+        }
+
+        private void begin(long session, long sequence) {
+            id = new CommandId(session, sequence);
+            command = nextCommand();
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** The stored forms of sessions, and which of them expire. The recorded bytes must stay readable for ever. */
+class SessionMachineTest {
+    private static final HexFormat HEX = HexFormat.of();
+    private static final SessionLimits LIMITS = new SessionLimits(2, 3);
+    private static final long SESSION = 0x3d963f4935e5df63L;
+    private static final String OPEN = "01" + "0700000000000000" + "0100000000000000" + "02000000" + "03000000";
+    private static final String COMMAND = "02" + "0700000000000000" + "0200000000000000" + "63dfe535493f963d"
+        + "0500000000000000" + "0400000000000000" + "2a";
+    private static final String LEDGER = "00000001" + "0000000000000002";
+    private static final String SNAPSHOT = "8942616c736153657373696f6e730d0a" + "01" + "00000002" + "00000003"
+        + "00000001" + "3d963f4935e5df63" + "0000000000000002" + "0000000000000004"
+        + "00000001" + "0000000000000005" + "0000000000000002" + "00000008" + "0000000000000002" + LEDGER;
+    private static final long DIGEST = 0x18a8a14cc6147350L;
+    private static final SubmitOutcome<?> EXPIRED = new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED);
+
+    private final Ledger ledger = new Ledger(0);
+    private SessionMachine<Long> machine = new SessionMachine<>(ledger, Codec.LONG, SessionLimits.DEFAULT);
+    private long index;
+
+    private SubmitOutcome<?> apply(byte[] entry) {
+        return machine.apply(++index, 1, new SessionEntry(new UnsafeBuffer(entry), 0, entry.length)).outcome();
+    }
+
+    private long open() {
+        return (Long) apply(HEX.parseHex(OPEN)).orElseThrow();
+    }
+
+    private SubmitOutcome<?> command(long session, long sequence) {
+        return apply(SessionEntry.command(7, 1, new CommandId(session, sequence, 1), new byte[0]));
+    }
+
+    private static String written(Optional<StateMachine.View> view) throws IOException {
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        view.orElseThrow().writeTo(out);
+        return HEX.formatHex(out.toByteArray());
+    }
+
+    private void restore(String snapshot) throws IOException {
+        machine.restore(new ByteArrayInputStream(HEX.parseHex(snapshot)));
+    }
+
+    @Test
+    void entriesSnapshotAndDigestAreWrittenAsRecorded() throws IOException {
+        assertEquals(OPEN, HEX.formatHex(SessionEntry.open(7, 1, LIMITS)));
+        assertEquals(COMMAND, HEX.formatHex(SessionEntry.command(7, 2, new CommandId(SESSION, 5, 4), new byte[] {42})));
+        assertEquals(SESSION, open());
+        apply(HEX.parseHex(COMMAND));
+        assertEquals(DIGEST, machine.stateHash());
+        final Optional<StateMachine.View> view = machine.freeze();
+        command(SESSION, 6);
+        open();
+        assertEquals(SNAPSHOT, written(view));
+    }
+
+    @Test
+    void theRecordedSnapshotAnswersARepetition() throws IOException {
+        restore(SNAPSHOT);
+        assertEquals(DIGEST, machine.stateHash());
+        assertEquals(new SubmitOutcome.Applied<>(2, 2L), apply(HEX.parseHex(COMMAND)));
+        assertEquals(List.of(), ledger.applied);
+    }
+
+    @Test
+    void withoutSessionsSnapshotAndDigestAreTheMachinesOwn() throws IOException {
+        open();
+        restore(LEDGER);
+        assertEquals(ledger.stateHash(), machine.stateHash());
+        assertEquals(LEDGER, written(machine.freeze()));
+    }
+
+    @Test
+    void aSnapshotThatIsCutOffOrNewerIsRefused() {
+        IntStream.range(16, SNAPSHOT.length() / 2)
+            .forEach(bytes -> assertThrows(IOException.class, () -> restore(SNAPSHOT.substring(0, 2 * bytes))));
+        assertEquals("its sessions are of version 2, this program reads 1",
+            assertThrows(IOException.class, () -> restore(SNAPSHOT.replace("0d0a01", "0d0a02"))).getMessage());
+    }
+
+    @Test
+    void theSessionUsedLongestAgoExpiresByEitherLimit() throws IOException {
+        final long first = open();
+        final long second = open();
+        command(first, 1);
+        restore(written(machine.freeze()));
+        final long third = open();
+        assertEquals(EXPIRED, command(second, 1));
+        command(first, 2).orElseThrow();
+        command(third, 1).orElseThrow();
+        command(third, 2).orElseThrow();
+        assertEquals(EXPIRED, command(first, 2));
+    }
+
+    @Test
+    void aNullReplyIsRepeatedAndAnUnreadableOneIsGone() throws IOException {
+        restore(SNAPSHOT.replace("00000008" + "0000000000000002", "ffffffff"));
+        restore(written(machine.freeze()));
+        assertEquals(new SubmitOutcome.Applied<>(2, null), command(SESSION, 5));
+        restore(SNAPSHOT.replace("00000008" + "0000000000000002", "00000000"));
+        assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE), command(SESSION, 5));
+        machine = new SessionMachine<>((at, term, command, offset, length) -> null, Codec.LONG, LIMITS);
+        assertNull(command(open(), 1).orElseThrow());
+    }
+}

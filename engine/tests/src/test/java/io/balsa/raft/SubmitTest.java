@@ -1,0 +1,275 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.balsa.raft.SubmitOutcome.Applied;
+import io.balsa.raft.SubmitOutcome.Cause;
+import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.SubmitOutcome.Rejected;
+import io.balsa.raft.SubmitOutcome.Unknown;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.ForwardEncoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Commands that are submitted at any member, one situation a test. Node 1 leads at first; two sessions fit. */
+class SubmitTest {
+    private static final Duration LONG = Duration.ofSeconds(15);
+    private static final Duration SHORT = Duration.ofMillis(100);
+    private static final int MAX_COMMAND = 32 << 10;
+    private static final byte[] COMMAND = {1, 2, 3};
+
+    private final Map<Integer, Ledger> ledgers = new HashMap<>();
+    private final AgentGroup group =
+        new AgentGroup(3, 256, MAX_COMMAND, 1 << 20, this::machine, config -> config.withSnapshots(0, 0));
+
+    private StateMachine<Long> machine(int id) {
+        ledgers.put(id, new Ledger(0));
+        return ExactlyOnce.of(ledgers.get(id), Codec.LONG, new SessionLimits(2, 100));
+    }
+
+    private void startAtLevel2() {
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, machine(id), storage -> storage.reopenedAtLevel(2));
+        }
+        group.elect(1);
+        group.runsFor(200);
+    }
+
+    private <T> T await(CompletableFuture<T> outcome) {
+        group.runsUntil(outcome::isDone, "an outcome");
+        return outcome.join();
+    }
+
+    private SubmitOutcome<Long> submit(int id, Duration timeout) {
+        return await(group.agent(id).submit(COMMAND, timeout));
+    }
+
+    private long openSession() {
+        return await(group.agent(1).openSession(LONG)).orElseThrow();
+    }
+
+    private void assertApplied(int commands) {
+        group.runsFor(1_000);
+        ledgers.values().forEach(ledger -> assertEquals(commands, ledger.entries().size()));
+    }
+
+    /** Node 3 submits a second command, which the others apply while it is cut off. */
+    private CompletableFuture<SubmitOutcome<Long>> appliedBehindItsBack() {
+        startAtLevel2();
+        submit(3, LONG).orElseThrow();
+        final CompletableFuture<SubmitOutcome<Long>> outcome = group.agent(3).submit(COMMAND, LONG);
+        group.cycle();
+        group.network.cut(1, 3);
+        group.runsUntil(() -> ledgers.get(2).entries().size() == 2, "the others apply it");
+        assertFalse(outcome.isDone());
+        return outcome;
+    }
+
+    private void catchUpBySnapshot() {
+        await(group.agent(1).takeSnapshot());
+        group.runsFor(10);
+        group.network.heal();
+        group.runsUntil(() -> ledgers.get(3).restored == 1, "node 3 restores a snapshot");
+    }
+
+    @Test
+    void aFollowerAnswersWithoutWaitingForAHeartbeat() {
+        startAtLevel2();
+        for (int i = 0; i < 5; i++) {
+            final CompletableFuture<SubmitOutcome<Long>> outcome = group.agent(2).submit(COMMAND, LONG);
+            group.runsFor(3);
+            assertInstanceOf(Applied.class, outcome.getNow(null));
+        }
+        assertApplied(5);
+    }
+
+    @Test
+    void theLongestCommandTravelsInPartsAndALongerOneIsRejected() {
+        startAtLevel2();
+        final int longest = MAX_COMMAND - ExactlyOnce.HEADER_BYTES;
+        await(group.agent(2).submit(new byte[longest], LONG)).orElseThrow();
+        assertEquals(new Rejected<>(Reason.TOO_LARGE), await(group.agent(2).submit(new byte[longest + 1], LONG)));
+        assertApplied(1);
+    }
+
+    @Test
+    void aLostFrameIsRepeated() {
+        startAtLevel2();
+        group.network.port(2).loses[0][Transport.APPEND] = true;
+        final CompletableFuture<SubmitOutcome<Long>> outcome = group.agent(2).submit(COMMAND, LONG);
+        group.runsFor(1_000);
+        group.network.heal();
+        await(outcome).orElseThrow();
+        assertApplied(1);
+    }
+
+    @Test
+    void aNewLeaderAppliesNothingTwice() {
+        final CompletableFuture<SubmitOutcome<Long>> outcome = appliedBehindItsBack();
+        group.elect(2);
+        assertEquals(ledgers.get(2).entries().get(1), await(outcome).orElseThrow());
+        assertApplied(2);
+    }
+
+    @Test
+    void aReplyComesOutOfASnapshot() {
+        final CompletableFuture<SubmitOutcome<Long>> outcome = appliedBehindItsBack();
+        catchUpBySnapshot();
+        assertEquals(ledgers.get(2).entries().get(1), await(outcome).orElseThrow());
+        assertApplied(2);
+    }
+
+    @Test
+    void aSessionThatExpiredWithinASnapshotLeavesTheOutcomeUnknown() {
+        final CompletableFuture<SubmitOutcome<Long>> outcome = appliedBehindItsBack();
+        openSession();
+        openSession();
+        catchUpBySnapshot();
+        assertEquals(new Unknown<>(Cause.SESSION_EXPIRED), await(outcome));
+        assertApplied(2);
+    }
+
+    @Test
+    void anIdleMemberReplacesItsExpiredSessionUnnoticed() {
+        startAtLevel2();
+        submit(3, LONG).orElseThrow();
+        openSession();
+        openSession();
+        submit(3, LONG).orElseThrow();
+        assertApplied(2);
+    }
+
+    @Test
+    void aClientRepeatsAtAnotherMemberUntilItMovesOnOrItsSessionExpires() {
+        startAtLevel2();
+        final CommandId first = new CommandId(openSession(), 1);
+        final CommandId second = new CommandId(first.session(), 2);
+        final SubmitOutcome<Long> reply = await(group.agent(2).submit(first, COMMAND, LONG));
+        group.restarts(3, machine(3));
+        assertEquals(reply, await(group.agent(3).submit(first, COMMAND, LONG)));
+        await(group.agent(1).submit(second, COMMAND, LONG)).orElseThrow();
+        assertEquals(new Unknown<>(Cause.REPLY_GONE), await(group.agent(2).submit(first, COMMAND, LONG)));
+        openSession();
+        openSession();
+        assertEquals(new Unknown<>(Cause.SESSION_EXPIRED), await(group.agent(2).submit(second, COMMAND, LONG)));
+        assertApplied(2);
+    }
+
+    @Test
+    void whatWasSentIsUnknownAndTheRestIsRejected() {
+        final CompletableFuture<SubmitOutcome<Long>> sent = appliedBehindItsBack();
+        assertEquals(new Unknown<>(Cause.TIMEOUT), submit(3, SHORT));
+        group.runsFor(1_000);
+        assertEquals(new Rejected<>(Reason.NO_LEADER), submit(3, SHORT));
+        final List<CompletableFuture<SubmitOutcome<Long>>> unsent =
+            Stream.generate(() -> group.agent(3).submit(COMMAND, LONG)).limit(1024).toList();
+        assertEquals(new Rejected<>(Reason.OVERLOADED), unsent.getLast().getNow(null));
+        group.cycle();
+        group.agent(3).close();
+        assertEquals(new Unknown<>(Cause.STOPPED), sent.getNow(null));
+        assertEquals(new Rejected<>(Reason.STOPPED), unsent.getFirst().getNow(null));
+        assertEquals(new Rejected<>(Reason.STOPPED), submit(3, LONG));
+    }
+
+    @Test
+    void aLeaderWithAFullDiskSaysSo() {
+        startAtLevel2();
+        group.logs.forEach(log -> log.room = RaftLog.Room.DISK_FULL);
+        assertEquals(new Rejected<>(Reason.DISK_FULL), submit(1, SHORT));
+    }
+
+    @Test
+    void aGroupOfLevel1SeesNeitherFrameNorEntry() {
+        group.elect(1);
+        assertEquals(new Rejected<>(Reason.NOT_UPGRADED), submit(1, SHORT));
+        assertEquals(new Rejected<>(Reason.NOT_UPGRADED), submit(2, SHORT));
+        assertEquals(0, group.network.port(2).appendFrames[0]);
+        assertEquals(1, group.log(1).lastIndex());
+    }
+
+    @Test
+    void aMemberWithoutSessionsSaysWhatItLacks() {
+        startAtLevel2();
+        group.nodesMayStop();
+        group.restarts(3, new Ledger(0));
+        assertTrue(assertThrows(IllegalStateException.class, () -> submit(3, LONG)).getMessage()
+            .contains("ExactlyOnce.of"));
+        submit(2, LONG).orElseThrow();
+        group.runsUntil(() -> group.failureOf(3).contains("wrap it in ExactlyOnce.of"), "node 3 stops");
+    }
+
+    @Test
+    void malformedFramesAreDroppedAndChangedOnesStopNoMember() {
+        startAtLevel2();
+        for (final byte[] entry : List.of(SessionEntry.open(1, 1, SessionLimits.DEFAULT),
+            SessionEntry.command(1, 1, new CommandId(1, 1), COMMAND))) {
+            final byte[] frame = frameOf(entry);
+            final RaftStatus before = group.agent(1).status();
+            IntStream.rangeClosed(1, frame.length).forEach(length -> deliver(Arrays.copyOf(frame, length)));
+            assertEquals(before.framesDropped() + frame.length - 1, group.agent(1).status().framesDropped());
+            assertEquals(before.lastIndex() + 1, group.log(1).lastIndex(), "the whole frame alone");
+            for (final int value : new int[] {0, 0x7F, 0xFF}) {
+                for (int at = 0; at < frame.length; at++) {
+                    final byte[] changed = frame.clone();
+                    changed[at] = (byte) value;
+                    deliver(changed);
+                }
+                group.runsFor(100);
+                group.agents.forEach(agent -> await(agent.takeSnapshot())); // the logs are short
+            }
+        }
+        submit(2, LONG).orElseThrow();
+        assertApplied(1);
+    }
+
+    private void deliver(byte[] frame) {
+        group.network.port(2).offer(1, Transport.APPEND, new UnsafeBuffer(frame), 0, frame.length);
+        group.cycle();
+    }
+
+    /** From node 2 to node 1, each in its second run. */
+    private static byte[] frameOf(byte[] entry) {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
+        final ForwardEncoder frame = new ForwardEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        frame.envelope().clusterId(MemoryStorage.CLUSTER).from(2).fromBoot(2L << 32 | 2).to(1).toBoot(2L << 32 | 1);
+        frame.ticket(1).entryLength(entry.length).partOffset(0).putPart(entry, 0, entry.length);
+        return Arrays.copyOf(buffer.byteArray(), frame.limit());
+    }
+
+    @Test
+    void theFrameKeepsItsBytes() {
+        assertEquals("30000e00bd020300" + "4d00000000000000" + "0200000002000000" + "0100000002000000"
+            + "0200010000000000" + "0100000000000000" + "0300000000000000" + "03000000010203",
+            HexFormat.of().formatHex(frameOf(COMMAND)));
+    }
+
+    @Test
+    void aSenderOfAnotherClusterIsNamed() {
+        startAtLevel2();
+        assertNull(group.agent(1).otherCluster());
+        final byte[] frame = frameOf(COMMAND);
+        frame[MessageHeaderEncoder.ENCODED_LENGTH] = 0x11;
+        deliver(frame);
+        assertTrue(group.agent(1).otherCluster().startsWith("node 2 of cluster 11 sends to this member of cluster 4d"));
+    }
+}
