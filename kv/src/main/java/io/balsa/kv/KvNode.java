@@ -268,7 +268,7 @@ public final class KvNode implements AutoCloseable {
                 try {
                     final Replica replica = Replica.of(raft, node.storage(), node.transport()::sealStatus);
                     final RespServer server = RespServer.start(clients, replica, machine,
-                        NodeParts.settings(options), protection.withUsersIndex(usersIndex));
+                        NodeParts.settings(options), protection.withUsersIndex(usersIndex), advertised);
                     ExposedPort.warnWhenKnown(options, server.confirmedUsers());
                     http.serve(raft, server, options.dir());
                     return new KvNode(raft, server, http, advertised, raftAddress, notices,

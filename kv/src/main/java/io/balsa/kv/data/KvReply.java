@@ -154,7 +154,7 @@ public sealed interface KvReply {
         UNAVAILABLE,
         /** It may have been executed, or may yet be. */
         UNKNOWN,
-        /** HELLO with a protocol version other than 2. */
+        /** HELLO with a protocol version other than 2 and 3. */
         NOPROTO,
         /** A transaction ends, and none of it was executed. */
         EXECABORT,

@@ -2,6 +2,7 @@ package io.balsa.kv.resp;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 import io.balsa.kv.store.Caller;
 
@@ -18,8 +19,9 @@ public sealed interface AccessRequest extends Request {
         }
     }
 
-    /** {@code HELLO} with its options. */
-    record Hello(Optional<Auth> auth, Optional<Request.OfConnection.Rename> rename) implements AccessRequest {
+    /** {@code HELLO} with its options; without a protocol, that stays as it is. */
+    record Hello(OptionalInt protocol, Optional<Auth> auth, Optional<Request.OfConnection.Rename> rename)
+        implements AccessRequest {
     }
 
     /** {@code BALSA.KEY}: asks for a challenge. */

@@ -51,9 +51,10 @@ final class AccessWords {
     }
 
     private static Request hello(List<String> words) {
-        if (!words.isEmpty() && !words.getFirst().equals("2")) {
-            return new Request.Immediate(
-                new KvReply.Failure(KvReply.Code.NOPROTO, "this node speaks protocol version 2"));
+        if (!words.isEmpty() && !words.getFirst().matches("[23]")) {
+            return new Request.Immediate(Decimal.isNumber(words.getFirst().getBytes(ISO_8859_1))
+                ? new KvReply.Failure(KvReply.Code.NOPROTO, "unsupported protocol version")
+                : KvReply.Failure.error("Protocol version is not an integer or out of range"));
         }
         Optional<AccessRequest.Auth> auth = Optional.empty();
         Optional<Request.OfConnection.Rename> rename = Optional.empty();
@@ -66,11 +67,11 @@ final class AccessWords {
                 rename = Optional.of(new Request.OfConnection.Rename(words.get(at + 1).getBytes(ISO_8859_1)));
                 at += 2;
             } else {
-                throw new IllegalArgumentException("Syntax error in HELLO option; use HELLO 2 [AUTH user password] "
+                throw new IllegalArgumentException("Syntax error in HELLO option; use HELLO 2|3 [AUTH user password] "
                     + "[SETNAME name]");
             }
         }
-        return new AccessRequest.Hello(auth, rename);
+        return new AccessRequest.Hello(words.stream().mapToInt(Integer::parseInt).findFirst(), auth, rename);
     }
 
     private static Request acl(String verb, List<String> words) {

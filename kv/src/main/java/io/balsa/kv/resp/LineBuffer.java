@@ -61,8 +61,9 @@ final class LineBuffer {
         return length;
     }
 
+    /** Returns the line with one character for each byte. */
     String text() {
-        return new String(bytes, 0, length, StandardCharsets.UTF_8);
+        return new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
     }
 
     /** Begins the next line. One long line must not cost its connection that much memory for good. */

@@ -10,7 +10,7 @@ import io.balsa.raft.Reading;
 
 /** What a client asks of the node it is connected to. */
 public sealed interface Request permits Request.Immediate, Request.Plain, Request.InSession, Request.Keys,
-    Request.OfTransaction,
+    Request.OfTransaction, NodeRequest,
     Request.Scan, Request.OfSnapshots, Request.OfGroup, Request.Control, Request.OfConnection, AccessRequest {
     /** Answered without asking anybody. */
     record Immediate(KvReply reply) implements Request {
@@ -82,7 +82,7 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
 
     /** About the node or the connection. */
     enum Control implements Request {
-        STATUS, INFO, NODES, AGE, DIRECT, QUIT
+        STATUS, NODES, AGE, DIRECT, QUIT
     }
 
     /** Changes what the next requests on this connection mean, or asks what was said about it before. */
@@ -106,6 +106,10 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
                     }
                 }
             }
+        }
+
+        /** The client names its library, or the version of that. */
+        record Library(boolean isVersion, String text) implements OfConnection {
         }
 
         /** The reads that follow are served in this way. */

@@ -7,14 +7,12 @@ import java.util.Locale;
 import io.balsa.kv.command.CommandException;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
-import io.balsa.kv.resp.Request.OfConnection.Replies;
 import io.balsa.raft.Reading;
 
 /** The commands a node understands, their arguments and limits. Holds no state. */
 public final class RequestParser {
     private static final int LONGEST_NAME = 32;
     private static final int DATABASES_OF_REDIS = 16;
-    private static final String CLIENT = "CLIENT";
 
     private RequestParser() {
     }
@@ -48,15 +46,13 @@ public final class RequestParser {
             case "ECHO" -> immediate(new KvReply.Bulk(exactly(1, name, words).get(1)));
             case "QUIT" -> Request.Control.QUIT;
             case "SELECT" -> select(exactly(1, name, words).get(1));
-            case "COMMAND" -> immediate(new KvReply.Values(List.of()));
-            case "CLIENT" -> client(atLeast(1, name, words));
             case "RESET" -> {
                 exactly(0, name, words);
                 yield new Request.OfConnection.Reset();
             }
             case "AUTH", "HELLO", "ACL", "BALSA.KEY", "BALSA.AS", "BALSA.USERS" -> AccessWords.parse(name, words);
-            case "INFO" -> Request.Control.INFO;
-            case "CONFIG" -> config(words);
+            case "INFO", "ROLE", "COMMAND", "CONFIG", "CLUSTER", "CLIENT", "SENTINEL", "WAIT", "WAITAOF", "SUBSCRIBE",
+                "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "PUBSUB" -> NodeWords.parse(name, words);
             case "BALSA.OPEN" -> {
                 exactly(0, name, words);
                 yield new Request.Plain(new Call.OpenSession());
@@ -97,8 +93,7 @@ public final class RequestParser {
             case "BALSA.STATUS" -> Request.Control.STATUS;
             case "BALSA.MEMBER" -> GroupWords.member(words);
             case "BALSA.LEADER" -> GroupWords.leader(words);
-            default -> throw new Refusal("unknown command '" + name + "'; known are SET GET APPEND DEL EXISTS STRLEN "
-                + "CAS CASABSENT INCR INCRBY DECR DECRBY MGET MSET KEYS SCAN DBSIZE PING ECHO INFO QUIT");
+            default -> throw new Refusal(TextWords.unknownCommand(words));
         };
     }
 
@@ -109,50 +104,6 @@ public final class RequestParser {
             throw new Refusal("DB index is out of range");
         }
         return new Request.OfConnection.Select(number == 0);
-    }
-
-    private static Request client(List<byte[]> words) throws Refusal {
-        final String name = ascii(words.get(1));
-        return switch (name) {
-            case "ID" -> {
-                exactly(1, CLIENT, words);
-                yield new Request.OfConnection.Id();
-            }
-            case "GETNAME" -> {
-                exactly(1, CLIENT, words);
-                yield new Request.OfConnection.Name();
-            }
-            case "SETNAME" -> new Request.OfConnection.Rename(exactly(2, CLIENT, words).get(2));
-            case "SETINFO" -> {
-                exactly(3, CLIENT, words); // nobody lists the libraries of clients
-                yield immediate(KvReply.Ok.OK);
-            }
-            case "NO-EVICT", "NO-TOUCH" -> {
-                onOrOff(exactly(2, CLIENT, words).get(2)); // nothing is ever evicted, nor is its use noted
-                yield immediate(KvReply.Ok.OK);
-            }
-            case "REPLY" -> switch (ascii(exactly(2, CLIENT, words).get(2))) {
-                case "ON" -> Replies.ON;
-                case "OFF" -> Replies.OFF;
-                case "SKIP" -> Replies.SKIP;
-                default -> throw new Refusal("syntax error");
-            };
-            default -> throw new Refusal("unknown subcommand '" + name + "'. Known are ID, GETNAME, SETNAME, SETINFO, "
-                + "REPLY, NO-EVICT and NO-TOUCH");
-        };
-    }
-
-    private static void onOrOff(byte[] word) throws Refusal {
-        if (!ascii(word).equals("ON") && !ascii(word).equals("OFF")) {
-            throw new Refusal("syntax error");
-        }
-    }
-
-    private static Request config(List<byte[]> words) throws Refusal {
-        if (words.size() < 2 || !ascii(words.get(1)).equals("GET")) {
-            throw new Refusal("CONFIG GET only; a node is configured when it is started");
-        }
-        return immediate(new KvReply.Values(List.of()));
     }
 
     private static long integer(byte[] text) throws Refusal {
@@ -190,7 +141,7 @@ public final class RequestParser {
     }
 
     private static Refusal arity(String name) {
-        return new Refusal("wrong number of arguments for '" + name + "'");
+        return new Refusal("wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command");
     }
 
     private static Request immediate(KvReply reply) {

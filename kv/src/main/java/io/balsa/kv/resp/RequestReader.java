@@ -1,6 +1,5 @@
 package io.balsa.kv.resp;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +39,7 @@ public final class RequestReader {
     private final LineBuffer line = new LineBuffer();
     /** How many bytes of a word, and of the line end after it, are still to come; {@link #NONE} within a line. */
     private int wordLeft = NONE;
-    /** {@link #DISCARDED} while nobody wants the word. */
+    /** {@link #DISCARDED} while the word is skipped. */
     private byte[] word = DISCARDED;
     private final ArrayDeque<RawRequest> complete = new ArrayDeque<>();
     private List<byte[]> words = new ArrayList<>();
@@ -180,14 +179,7 @@ public final class RequestReader {
         if (HttpLine.is(text)) {
             throw new HttpException(text);
         }
-        if (text.indexOf('"') >= 0 || text.indexOf('\'') >= 0) {
-            throw new ProtocolException("Protocol error: quotes do not work in an inline command; send an array");
-        }
-        final List<byte[]> inline = new ArrayList<>();
-        for (final String argument : text.trim().split("\\s+", Limits.ARGUMENTS)) {
-            inline.add(argument.getBytes(StandardCharsets.UTF_8));
-        }
-        complete.add(new RawRequest(inline, null, text.length(), 0));
+        complete.add(new RawRequest(InlineWords.split(text), null, text.length(), 0));
     }
 
     private void startCommand(long count) throws ProtocolException {

@@ -8,19 +8,27 @@ import java.util.List;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 
-/** Writes RESP2 through a buffer of fixed size; a long value goes straight to the stream. Not for several threads. */
+/** Writes RESP through a buffer of fixed size; a long value goes straight to the stream. Not for several threads. */
 public final class RespWriter {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final byte[] ABSENT = ascii("$-1\r\n");
+    private static final byte[] ABSENT_ARRAY = ascii("*-1\r\n");
+    private static final byte[] NULL = ascii("_\r\n");
     private static final byte[] OK = ascii("+OK\r\n");
     private static final int LONGEST_NUMBER = 20;
 
     private final OutputStream out;
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private int used;
+    private boolean resp3;
 
     public RespWriter(OutputStream out) {
         this.out = out;
+    }
+
+    /** Sets the version of the protocol for all that follows: 2, as at first, or 3. */
+    public void protocol(int version) {
+        resp3 = version == 3;
     }
 
     public void reply(KvReply reply) throws IOException {
@@ -30,15 +38,39 @@ public final class RespWriter {
             case KvReply.Int number -> header(':', number.value());
             case KvReply.Bulk bulk -> bulk(bulk.value());
             case KvReply.Values values -> strings(values.values());
-            case KvReply.Real real -> bulk(ascii(real.text()));
-            case KvReply.Many many -> {
-                array(many.shape() == KvReply.Shape.ABSENT ? -1 : many.items().size());
-                for (final KvReply item : many.items()) {
-                    reply(item);
-                }
-            }
+            case KvReply.Real real -> real(real.text());
+            case KvReply.Many many -> many(many.shape(), many.items());
             case KvReply.Failure failure -> error(failure);
         }
+    }
+
+    private void real(String text) throws IOException {
+        if (resp3) {
+            put(ascii("," + text + "\r\n"));
+        } else {
+            bulk(ascii(text));
+        }
+    }
+
+    private void many(KvReply.Shape shape, List<KvReply> items) throws IOException {
+        switch (resp3 || shape == KvReply.Shape.ABSENT ? shape : KvReply.Shape.ARRAY) {
+            case ARRAY -> array(items.size());
+            case SET -> header('~', items.size());
+            case MAP -> header('%', items.size() / 2);
+            case PAIRS -> array(items.size() / 2);
+            case ABSENT -> put(resp3 ? NULL : ABSENT_ARRAY);
+        }
+        for (int i = 0; i < items.size(); i++) {
+            if (resp3 && shape == KvReply.Shape.PAIRS && i % 2 == 0) {
+                array(2);
+            }
+            reply(items.get(i));
+        }
+    }
+
+    /** Begins a message to a subscriber, which RESP3 tells from a reply. */
+    public void push(int length) throws IOException {
+        header(resp3 ? '>' : '*', length);
     }
 
     /** An array of bulk strings: several values, or a command. */
@@ -56,7 +88,7 @@ public final class RespWriter {
     /** Writes a bulk string; null is the absent one. */
     public void bulk(byte[] value) throws IOException {
         if (value == null) {
-            put(ABSENT);
+            put(resp3 ? NULL : ABSENT);
             return;
         }
         header('$', value.length);

@@ -98,19 +98,13 @@ final class AclCommands {
     }
 
     private static Response described(User user) {
-        final List<KvReply> fields = List.of(
-            Response.text("flags"), Response.texts(AclRules.flags(user)),
-            Response.text("passwords"), Response.texts(AclRules.tags(user)),
-            Response.text("commands"), Response.text(AclRules.commands(user)),
-            Response.text("keys"), Response.text(user.allKeys() ? "~*" : ""),
-            Response.text("channels"), Response.text(""),
-            Response.text("selectors"), Response.texts(List.of()));
-        return writer -> {
-            writer.array(fields.size());
-            for (final KvReply field : fields) {
-                writer.reply(field);
-            }
-        };
+        return Response.of(Response.map(
+            "flags", Response.texts(AclRules.flags(user)),
+            "passwords", Response.texts(AclRules.tags(user)),
+            "commands", AclRules.commands(user),
+            "keys", user.allKeys() ? "~*" : "",
+            "channels", user.allKeys() ? "&*" : "",
+            "selectors", Response.texts(List.of())));
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -88,7 +88,7 @@ final class AclRules {
             case "-@read", "-@write", "-@admin" -> rights.remove(right(word));
             case "reset" -> List.of("off", "resetpass", "resetkeys", "-@all").forEach(this::applyWord);
             case "&*", "allchannels", "resetchannels", "+@connection" -> {
-                // there are no channels, and every user has the commands about its connection
+                // channels go with the rights to keys, and every user has the commands about its connection
             }
             default -> throw wrong(rule, switch (word.isEmpty() ? ' ' : word.charAt(0)) {
                 case '+', '-' -> "Unknown command or category name in ACL; known are @read, @write, @admin and @all";

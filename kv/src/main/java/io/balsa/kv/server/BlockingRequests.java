@@ -7,6 +7,7 @@ import java.util.List;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.Control;
 import io.balsa.raft.RaftStatus;
@@ -19,8 +20,10 @@ final class BlockingRequests implements AutoCloseable {
     private final SnapshotDesk snapshots;
     private final Permissions permissions;
     private final LoginCommands logins;
+    private final NodeCommands node;
 
-    BlockingRequests(RespServer.Shared shared, Permissions permissions, LoginCommands logins) {
+    BlockingRequests(RespServer.Shared shared, Permissions permissions, LoginCommands logins, NodeCommands node) {
+        this.node = node;
         this.shared = shared;
         this.permissions = permissions;
         this.logins = logins;
@@ -35,6 +38,9 @@ final class BlockingRequests implements AutoCloseable {
             return Response.of(ReplicatedUsers.UNCONFIRMED);
         }
         final KvReply refusal = permissions.refusal(shared.machine().users(), request);
+        if (refusal == null && request instanceof NodeRequest asked) {
+            return node.answer(asked);
+        }
         return Response.of(refusal != null ? refusal : execute(request));
     }
 
@@ -49,6 +55,8 @@ final class BlockingRequests implements AutoCloseable {
             case Request.OfSnapshots.Fetch fetch -> confirmed && (!hasKey || fetch.offset() > 0);
             case Request.OfSnapshots taking -> !hasKey;
             case Request.OfGroup asked when !(asked instanceof Request.OfGroup.Members) -> confirmed && !hasKey;
+            case NodeRequest.Clients asked -> !hasKey;
+            case NodeRequest.Subscribe asked when !LeaderWatch.serves(asked) -> !hasKey;
             default -> confirmed || !hasKey || permissions.isLocal();
         };
         return suffice || (shared.access().users().refresh() && areNewEnoughFor(request));
@@ -74,9 +82,6 @@ final class BlockingRequests implements AutoCloseable {
             case Control control when control == Control.STATUS ->
                 Response.text(StatusText.json(shared.replica().status(), shared.replica().standing(), shared.machine(),
                     shared.router().gate().limit(), shared.replica().sealStatus()));
-            case Control control when control == Control.INFO ->
-                Response.text(StatusText.info(shared.replica().status(),
-                    shared.machine().sessionCount(), shared.machine().view().map().size()));
             case Control control when control == Control.NODES -> otherMembers();
             default -> throw new IllegalStateException(request + " is answered at once");
         };

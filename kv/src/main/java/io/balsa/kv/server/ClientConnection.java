@@ -3,17 +3,20 @@ package io.balsa.kv.server;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HttpException;
 import io.balsa.kv.resp.RespWriter;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
  * One client's connection: reads what has come, has it answered in order, and again. It reads on only when all it read
- * before is answered and written, so a client that does not take its replies is not listened to either.
+ * before is answered and written, so the requests of a client that does not take its replies have to wait.
  *
  * <p>The loop's thread does this as long as only the replica in this process has to be waited for. A virtual thread
  * does the rest of a batch that needs more, and then leaves the connection to the loop.
@@ -24,6 +27,8 @@ final class ClientConnection {
     private static final long FAREWELL_NS = TimeUnit.SECONDS.toNanos(1);
     /** An answer that takes longer is waited for on a virtual thread, which has the time of the request in view. */
     private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Libraries look for another node only after a lost connection, so a node without a leader closes it at last. */
+    private static final int TIMEOUTS_WITHOUT_LEADER = 3;
 
     private final ClientSocket socket;
     private final SocketLoop loop;
@@ -37,11 +42,18 @@ final class ClientConnection {
     private final Permissions permissions;
     private final RespWriter writer;
     private final RequestBatch batch;
-    /** The loop has this batch, and waits for answers since then. */
+    private final Subscriber subscriber;
+    private final AtomicBoolean deliveryIsQueued = new AtomicBoolean();
+    private final long acceptedNs = System.nanoTime();
+    private volatile long activeNs = acceptedNs;
+    /** How many batches ran out of time while the commit index of this node stood still, and at which. */
+    private int timeouts;
+    private long timeoutsAtIndex;
+    private boolean endsAfterReply;
+    /** The loop has this batch, and waits for answers. */
     private boolean pending;
-    private long pendingSinceNs;
     /** A virtual thread has this batch, and all of the connection. */
-    private boolean apart;
+    private volatile boolean apart;
     private boolean answered;
     private boolean ended;
     private volatile boolean awaitsHandshake;
@@ -58,11 +70,58 @@ final class ClientConnection {
         this.conversation = new Conversation(shared.connections().incrementAndGet());
         this.permissions = new Permissions(origin);
         this.awaitsHandshake = shared.access().protection().tls().isPresent();
-        this.batch = new RequestBatch(socket, loop, shared, conversation, permissions, writer);
-        this.blocking =
-            new BlockingRequests(shared, permissions, new LoginCommands(shared, permissions, conversation, socket));
+        this.subscriber = new Subscriber(shared.node().channels(), permissions, this::deliverSoon, this::evict);
+        this.batch = new RequestBatch(socket, loop, shared, conversation, permissions, writer, subscriber);
+        this.blocking = new BlockingRequests(shared, permissions,
+            new LoginCommands(shared, permissions, conversation, socket), new NodeCommands(shared, this));
         this.pipeline = new Pipeline(shared.router(), conversation.reads(), loop.reads(), shared.sessions(),
             shared.requestDeadlineNs());
+    }
+
+    long id() {
+        return conversation.id();
+    }
+
+    ClientProfile profile() {
+        return conversation.profile();
+    }
+
+    ClientSocket socket() {
+        return socket;
+    }
+
+    Permissions permissions() {
+        return permissions;
+    }
+
+    Subscriber subscriber() {
+        return subscriber;
+    }
+
+    long ageNs(long nowNs) {
+        return nowNs - acceptedNs;
+    }
+
+    /** Returns for how long the connection has had nothing to do. For any thread. */
+    long idleNs(long nowNs) {
+        return apart ? 0 : nowNs - activeNs;
+    }
+
+    /** Ends the connection when the request that waits is answered. For the thread that answers it. */
+    void endAfterReply() {
+        endsAfterReply = true;
+    }
+
+    /** A connection that is busy looks for messages at the end of its batch. */
+    private void deliverSoon() {
+        if (deliveryIsQueued.compareAndSet(false, true)) {
+            loop.execute(() -> {
+                deliveryIsQueued.set(false);
+                if (!pending) {
+                    proceed();
+                }
+            });
+        }
     }
 
     Origin origin() {
@@ -108,7 +167,7 @@ final class ClientConnection {
      * @return whether this still waits for some here
      */
     boolean look(long nowNs) {
-        if (pending && !ended && nowNs - pendingSinceNs > PATIENCE_NS) {
+        if (pending && !ended && nowNs - activeNs > PATIENCE_NS) {
             leave();
         }
         return pending;
@@ -137,8 +196,9 @@ final class ClientConnection {
                 case STUCK -> leave();
                 case DONE -> {
                     answered = true;
+                    final boolean delivered = subscriber.writeSome(writer);
                     writer.flush();
-                    if (socket.isCongested()) {
+                    if (!delivered || socket.isCongested()) {
                         leave();
                     } else {
                         endBatch();
@@ -146,7 +206,7 @@ final class ClientConnection {
                 }
             }
         } catch (IOException e) {
-            end(); // the client is gone; nobody is left to be told
+            end(); // the client is gone
         } catch (RuntimeException e) { // the other connections of the loop have nothing to do with it
             LOG.log(System.Logger.Level.ERROR, "a request failed unexpectedly; its connection is closed", e);
             end();
@@ -160,7 +220,8 @@ final class ClientConnection {
     private boolean beginBatch() throws IOException {
         pipeline.actFor(permissions.caller()); // first: the last request of a batch may change the caller
         batch.collect();
-        if (batch.isEmpty()) {
+        activeNs = System.nanoTime();
+        if (batch.isEmpty() && !subscriber.hasMessages()) {
             if (batch.endsConnection()) {
                 end();
             } else if (batch.isFollowed()) {
@@ -182,7 +243,6 @@ final class ClientConnection {
     private void awaitAnswers() {
         if (!pending) {
             pending = true;
-            pendingSinceNs = System.nanoTime();
             loop.expectAnswers();
         }
     }
@@ -192,6 +252,7 @@ final class ClientConnection {
             pipeline.direct();
         }
         batch.clear();
+        writer.protocol(profile().protocol);
         answered = false;
         pending = false;
         if (batch.endsConnection()) {
@@ -201,6 +262,8 @@ final class ClientConnection {
         socket.listen(true);
         if (batch.isFollowed()) {
             loop.execute(proceed); // after the others
+        } else if (subscriber.hasMessages()) {
+            deliverSoon();
         }
     }
 
@@ -208,10 +271,12 @@ final class ClientConnection {
     private void leave() {
         pending = false;
         apart = true;
+        socket.readsAhead(!isStranger());
         Thread.ofVirtual().name("resp-" + conversation.id()).start(this::serveApart);
     }
 
     private void comeBack() {
+        activeNs = System.nanoTime();
         apart = false;
         if (socket.isOpen()) {
             endBatch();
@@ -245,23 +310,39 @@ final class ClientConnection {
         try {
             if (!answered) {
                 pipeline.run(batch.slots, batch::answer);
+                countTimeouts();
             }
             if (batch.last() != null) {
                 writer.flush(); // what was before need not wait for a snapshot
                 final Response response = blocking.answer(batch.last());
+                writer.protocol(profile().protocol);
                 if (batch.isLastAnswered()) {
                     response.writeTo(writer);
                 }
             }
             if (batch.broken() != null) {
                 sayGoodbye();
+                return;
             }
+            subscriber.writeAll(writer);
             writer.flush();
-            goesOn = batch.broken() == null;
+            if (endsAfterReply) {
+                letItReadTheError();
+            }
+            goesOn = !endsAfterReply;
         } catch (IOException e) {
-            // the client is gone; nobody is left to be told
+            // the client is gone
         } finally {
             loop.execute(goesOn ? this::comeBack : this::end);
+        }
+    }
+
+    private void countTimeouts() {
+        if (System.nanoTime() - activeNs >= shared.requestDeadlineNs()) {
+            final RaftStatus status = shared.router().recentStatus();
+            timeouts = status.commitIndex() == timeoutsAtIndex ? timeouts + 1 : 1;
+            timeoutsAtIndex = status.commitIndex();
+            endsAfterReply = timeouts >= TIMEOUTS_WITHOUT_LEADER && status.leaderId() == Outcome.Rejected.NO_LEADER;
         }
     }
 
@@ -279,9 +360,11 @@ final class ClientConnection {
 
     /** Takes what a client still sends: closing before that would cut the connection, and the error with it. */
     private void letItReadTheError() throws IOException {
+        socket.dropReadAhead();
         socket.shutdownOutput();
         final byte[] ignored = new byte[FAREWELL_BYTES >> 6];
-        final long untilNs = System.nanoTime() + FAREWELL_NS;
+        final boolean isStranger = isStranger();
+        long untilNs = System.nanoTime() + FAREWELL_NS;
         int left = FAREWELL_BYTES;
         while (left > 0 && System.nanoTime() - untilNs < 0) {
             final int length = socket.read(ignored);
@@ -290,8 +373,11 @@ final class ClientConnection {
             }
             if (length == 0) {
                 socket.awaitInput(untilNs);
+            } else if (isStranger || endsAfterReply) {
+                left -= length;
+            } else {
+                untilNs = System.nanoTime() + FAREWELL_NS; // the rest of a pipeline has any length
             }
-            left -= length;
         }
     }
 
@@ -305,6 +391,8 @@ final class ClientConnection {
             socket.endTls();
         }
         closeSocket();
+        socket.dropReadAhead();
+        subscriber.close();
         blocking.close();
         batch.close();
         onEnd.accept(this);

@@ -8,19 +8,33 @@ import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLEngine;
 
+import io.balsa.kv.resp.HostPort;
+import jdk.net.ExtendedSocketOptions;
+
 /**
  * A client's socket, watched by a {@link SocketLoop}. On the loop's thread nothing waits: what the kernel does not take
- * is kept, see {@link #isCongested}. On any other thread a write waits until all is taken.
+ * is kept, see {@link #isCongested}. On any other thread a write waits until all is taken, and meanwhile reads
+ * ahead: many clients send a whole pipeline before they read its first reply.
  */
 final class ClientSocket extends OutputStream {
+    /** After this silence the kernel probes the client, and closes the socket when the probes go unanswered. */
+    static final int KEEPALIVE_SECONDS = 60;
+    private static final int PROBE_SECONDS = 10;
+    private static final int PROBES = 3;
+    /** A client that takes some of its replies within this time is only slow, and TCP holds it back. */
+    private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final SocketChannel channel;
     private final SocketLoop loop;
+    private final ReadAhead ahead;
+    private final long patienceNs;
+    private boolean readsAhead;
     private SelectionKey key;
     /** Null without TLS, and until the handshake is complete. */
     private TlsLayer tls;
@@ -28,7 +42,10 @@ final class ClientSocket extends OutputStream {
     /** Waits for the socket, on a thread of its own. */
     private volatile Thread waiter;
 
-    ClientSocket(SocketChannel channel, SocketLoop loop) {
+    /** Gives a client {@code patienceNs} to read replies before it loses the requests that exceed {@code ahead}. */
+    ClientSocket(SocketChannel channel, SocketLoop loop, ReadAhead ahead, long patienceNs) {
+        this.ahead = ahead;
+        this.patienceNs = patienceNs;
         this.channel = channel;
         this.loop = loop;
     }
@@ -37,6 +54,12 @@ final class ClientSocket extends OutputStream {
     void register(ClientConnection connection) throws IOException {
         channel.configureBlocking(false);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
+            channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, PROBE_SECONDS);
+            channel.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, PROBES);
+        }
         key = channel.register(loop.selector(), SelectionKey.OP_READ, connection);
     }
 
@@ -82,7 +105,33 @@ final class ClientSocket extends OutputStream {
 
     /** Reads beneath TLS. */
     int receive(ByteBuffer into) throws IOException {
-        return channel.read(into);
+        return ahead.hasInput() ? ahead.take(into) : channel.read(into);
+    }
+
+    /** Tells whether input waits of which the selector knows nothing. */
+    boolean hasReadAhead() {
+        return ahead.hasInput();
+    }
+
+    /** Sets whether a write that waits may take memory for the client's next requests. */
+    void readsAhead(boolean allowed) {
+        readsAhead = allowed;
+    }
+
+    /** Drops the requests that were read ahead, and reads no more ahead. For the thread that has the connection. */
+    void dropReadAhead() {
+        readsAhead = false;
+        ahead.clear();
+    }
+
+    /** Tells without waiting whether the client has closed. What it has sent can still be read. */
+    boolean clientHasLeft() {
+        try {
+            ahead.fill(channel);
+            return ahead.hasEnded() || !channel.isOpen();
+        } catch (IOException reset) {
+            return true;
+        }
     }
 
     /** Waits until there is something to read, the socket is closed, or the time is up. Not on the loop's thread. */
@@ -148,10 +197,28 @@ final class ClientSocket extends OutputStream {
     }
 
     private void drain(ByteBuffer data) throws IOException {
+        long progressNs = System.nanoTime();
         while (data.hasRemaining()) {
-            if (channel.write(data) == 0) {
-                await(SelectionKey.OP_WRITE, Long.MAX_VALUE);
+            if (channel.write(data) > 0) {
+                progressNs = System.nanoTime();
+            } else {
+                awaitRoom(progressNs);
             }
+        }
+    }
+
+    private void awaitRoom(long stalledSinceNs) throws IOException {
+        final long stalledNs = System.nanoTime() - stalledSinceNs;
+        if (!readsAhead || ahead.hasEnded()) {
+            await(SelectionKey.OP_WRITE, Long.MAX_VALUE);
+        } else if (stalledNs < STALL_NS) {
+            await(SelectionKey.OP_WRITE, stalledSinceNs + STALL_NS);
+        } else if (ahead.fill(channel)) {
+            await(SelectionKey.OP_WRITE | SelectionKey.OP_READ, Long.MAX_VALUE);
+        } else if (stalledNs < patienceNs) {
+            await(SelectionKey.OP_WRITE, stalledSinceNs + patienceNs);
+        } else {
+            ahead.overflow();
         }
     }
 
@@ -186,6 +253,14 @@ final class ClientSocket extends OutputStream {
     void shutdownOutput() throws IOException {
         endTls();
         channel.shutdownOutput();
+    }
+
+    HostPort remoteAddress() {
+        return new HostPort(channel.socket().getInetAddress().getHostAddress(), channel.socket().getPort());
+    }
+
+    HostPort localAddress() {
+        return new HostPort(channel.socket().getLocalAddress().getHostAddress(), channel.socket().getLocalPort());
     }
 
     SocketAddress client() throws IOException {

@@ -1,9 +1,12 @@
 package io.balsa.kv.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.util.Optional;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.ReadingWords;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.OfConnection.Replies;
@@ -20,7 +23,7 @@ final class Conversation {
 
     private final long id;
     private final ConnectionReads reads = new ConnectionReads();
-    private byte[] name = {};
+    private final ClientProfile profile = new ClientProfile();
     private boolean elsewhere;
     private boolean silent;
     private boolean skipsNext;
@@ -39,8 +42,12 @@ final class Conversation {
         return reads;
     }
 
+    ClientProfile profile() {
+        return profile;
+    }
+
     void rename(byte[] newName) {
-        name = newName;
+        profile.name = new String(newName, US_ASCII);
     }
 
     /** Takes the next request. Returns its answer, or nothing where it is to be executed. */
@@ -58,6 +65,7 @@ final class Conversation {
             case Request.OfSnapshots ofSnapshots -> null;
             case Request.OfGroup ofGroup -> null;
             case AccessRequest access -> null;
+            case NodeRequest ofNode -> null;
             case Request.Control control -> null;
         });
     }
@@ -70,15 +78,19 @@ final class Conversation {
     private KvReply take(Request.OfConnection about) {
         return switch (about) {
             case Request.OfConnection.Id asked -> new KvReply.Int(id);
-            case Request.OfConnection.Name asked -> name.length == 0 ? KvReply.Bulk.ABSENT : new KvReply.Bulk(name);
+            case Request.OfConnection.Name asked ->
+                profile.name.isEmpty() ? KvReply.Bulk.ABSENT : Response.text(profile.name);
+            case Request.OfConnection.Library library -> {
+                profile.note(library);
+                yield KvReply.Ok.OK;
+            }
             case Request.OfConnection.Rename rename -> {
-                name = rename.name();
+                rename(rename.name());
                 yield KvReply.Ok.OK;
             }
             case Request.OfConnection.Select select -> {
                 elsewhere = !select.exists();
-                yield select.exists() ? KvReply.Ok.OK : KvReply.Failure.error("there is one database, 0; requests are "
-                    + "refused until it is selected");
+                yield select.exists() ? KvReply.Ok.OK : KvReply.Failure.error("DB index is out of range");
             }
             case Request.OfConnection.Reads asked -> new KvReply.Bulk(ReadingWords.argument(reads.chosen()));
             case Request.OfConnection.SwitchReads to -> {
@@ -96,7 +108,8 @@ final class Conversation {
     }
 
     private KvReply reset() {
-        name = new byte[0];
+        profile.name = "";
+        profile.protocol = 2;
         reads.choose(Reading.LEADER);
         elsewhere = false;
         silent = false;

@@ -3,7 +3,6 @@ package io.balsa.kv.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
@@ -17,8 +16,6 @@ import io.balsa.kv.store.Users;
 /** Answers the requests by which the client of one connection authenticates. For a thread that may wait. */
 final class LoginCommands {
     private static final int CHALLENGE_DIGITS = 64;
-    private static final KvReply HELLO =
-        Response.texts(List.of("server", "balsa", "proto", "2", "mode", "standalone", "role", "master"));
     private static final KvReply WRONG_PASSWORD = new KvReply.Failure(KvReply.Code.WRONGPASS,
         "invalid username-password pair or user is disabled.");
 
@@ -86,7 +83,10 @@ final class LoginCommands {
                 + "the client and select the RESP protocol version at the same time");
         }
         hello.rename().ifPresent(rename -> conversation.rename(rename.name()));
-        return HELLO;
+        hello.protocol().ifPresent(version -> conversation.profile().protocol = version);
+        return Response.map("server", "balsa", "version", NodeInfo.REDIS_VERSION,
+            "proto", new KvReply.Int(conversation.profile().protocol), "id", new KvReply.Int(conversation.id()),
+            "mode", "standalone", "role", "master", "modules", KvReply.Many.array());
     }
 
     private KvReply challenge() {

@@ -5,8 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
@@ -16,11 +19,14 @@ import java.util.stream.Collectors;
 final class OpenConnections {
     /** Evicted connections may still wait for a hash; this many times the places bounds them. */
     private static final int EVICTED_PER_PLACE = 2;
+    /** A connection that was used more recently keeps its place, and the new client is refused. */
+    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final int places;
     /** When each was accepted, or last seen authenticated. */
     private final Map<ClientConnection, Long> open = new ConcurrentHashMap<>();
     private final AtomicInteger alive = new AtomicInteger();
+    private final AtomicLong refused = new AtomicLong();
 
     OpenConnections(int places) {
         this.places = places;
@@ -28,6 +34,18 @@ final class OpenConnections {
 
     int size() {
         return open.size();
+    }
+
+    int places() {
+        return places;
+    }
+
+    long refused() {
+        return refused.get();
+    }
+
+    Set<ClientConnection> all() {
+        return open.keySet();
     }
 
     void add(ClientConnection connection, long nowNs) {
@@ -42,9 +60,10 @@ final class OpenConnections {
 
     /**
      * Tells whether a new client has a place. Where all are taken, the address with the most strangers loses its oldest
-     * one. That address cannot use up the evictions of the others.
+     * one. That address cannot use up the evictions of the others. Without strangers, the longest idle connection
+     * gives way, since its client may have vanished.
      */
-    boolean makeRoom(Origin newcomer) {
+    boolean makeRoom(Origin newcomer, long nowNs) {
         if (open.size() < places) {
             return true;
         }
@@ -52,10 +71,16 @@ final class OpenConnections {
             .collect(Collectors.groupingBy(one -> one.getKey().origin())).values().stream()
             .max(Comparator.comparingInt(List::size))
             .map(crowd -> Collections.min(crowd, Map.Entry.comparingByValue()).getKey())
+            .or(() -> longestIdle(nowNs))
             .filter(oldest -> alive.get() - places < (long) places
                 * (oldest.origin().equals(newcomer) ? 1 : EVICTED_PER_PLACE));
-        victim.ifPresent(this::evict);
+        victim.ifPresentOrElse(this::evict, refused::incrementAndGet);
         return victim.isPresent();
+    }
+
+    private Optional<ClientConnection> longestIdle(long nowNs) {
+        return all().stream().filter(one -> !one.subscriber().isSubscribed() && one.idleNs(nowNs) >= IDLE_NS)
+            .max(Comparator.comparingLong(one -> one.idleNs(nowNs)));
     }
 
     /** Closes the connections that have been strangers for too long. */
@@ -69,7 +94,7 @@ final class OpenConnections {
         });
     }
 
-    private void evict(ClientConnection connection) {
+    void evict(ClientConnection connection) {
         open.remove(connection);
         connection.evict();
     }

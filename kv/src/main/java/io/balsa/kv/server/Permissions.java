@@ -7,6 +7,8 @@ import java.util.List;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.resp.NodeRequest.Clients.Action;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Right;
@@ -93,13 +95,18 @@ final class Permissions {
             case Request.Immediate answer -> answer.reply() instanceof KvReply.Failure ? null : unlessKnown(users);
             case Request.Control control -> switch (control) {
                 case QUIT, DIRECT -> null;
-                case STATUS, INFO, NODES, AGE -> unlessKnown(users);
+                case STATUS, NODES, AGE -> unlessKnown(users);
             };
             case Request.OfConnection about -> about instanceof Request.OfConnection.Reset ? null : unlessKnown(users);
             // Without users a snapshot holds only what every client can read.
             case Request.OfSnapshots asked -> users.isInitial() ? unlessKnown(users) : unlessAdmin(users);
             case Request.OfGroup asked ->
                 asked instanceof Request.OfGroup.Members ? unlessKnown(users) : unlessAdmin(users);
+            case NodeRequest.Subscribe asked when !LeaderWatch.serves(asked) -> unless(users, Right.READ);
+            case NodeRequest.PubSub asked -> unless(users, Right.READ);
+            case NodeRequest.Clients asked when !users.isInitial() || asked.action() != Action.LIST ->
+                unlessAdmin(users);
+            case NodeRequest asked -> unlessKnown(users);
             case AccessRequest.OfUsers asked -> unlessAdmin(users);
             case AccessRequest.WhoAmI asked -> unlessKnown(users);
             case AccessRequest.NewPassword asked -> unlessKnown(users);

@@ -97,7 +97,8 @@ final class ReplicatedUsers {
         return true;
     }
 
-    private KvReply ask(Slot slot, Caller caller, long deadlineNs) {
+    /** Brings one call that needs no session to the leader, and returns its answer. */
+    KvReply ask(Slot slot, Caller caller, long deadlineNs) {
         final Pipeline pipeline = new Pipeline(router, new SessionPool(0), deadlineNs - System.nanoTime());
         final List<KvReply> replies = new ArrayList<>();
         pipeline.actFor(caller);

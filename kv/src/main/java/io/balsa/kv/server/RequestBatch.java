@@ -9,6 +9,7 @@ import java.util.Optional;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.ProtocolException;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.Control;
@@ -36,6 +37,7 @@ final class RequestBatch {
     private final Conversation conversation;
     private final Permissions permissions;
     private final RespWriter writer;
+    private final Subscriber subscriber;
     private final RequestReader requests;
     private final OpenTransaction transaction;
     private final List<RequestReader.RawRequest> held = new ArrayList<>();
@@ -56,7 +58,8 @@ final class RequestBatch {
     private boolean collectedAll;
 
     RequestBatch(ClientSocket socket, SocketLoop loop, RespServer.Shared shared, Conversation conversation,
-                 Permissions permissions, RespWriter writer) {
+                 Permissions permissions, RespWriter writer, Subscriber subscriber) {
+        this.subscriber = subscriber;
         this.socket = socket;
         this.loop = loop;
         this.shared = shared;
@@ -102,7 +105,12 @@ final class RequestBatch {
 
     /** Whether more was read that is not here. */
     boolean isFollowed() {
-        return !collectedAll;
+        return !collectedAll || socket.hasReadAhead();
+    }
+
+    /** Tells without waiting whether the client has closed. For the thread that has the connection. */
+    boolean clientHasLeft() {
+        return socket.clientHasLeft();
     }
 
     /** Takes all that is there, within bounds. On the loop's thread. */
@@ -120,8 +128,7 @@ final class RequestBatch {
             if (broken != null) {
                 more = false; // everything before it is answered first
             } else if (raw != null) {
-                final Request request =
-                    permissions.admit(shared.machine().users(), RequestParser.parse(raw), raw.words());
+                final Request request = admit(raw);
                 if (!conversation.reads().admit(request)) {
                     deferred = raw;
                     break;
@@ -131,7 +138,7 @@ final class RequestBatch {
                 more = take(request, raw.words());
                 final Call call = slots.isEmpty() ? null : slots.getLast().call;
                 lastWrite = call != null && !(call instanceof Call.Look) ? slots.size() - 1 : lastWrite;
-            } else if (readable) {
+            } else if (readable || socket.hasReadAhead()) {
                 read();
                 bytes += isStranger ? batchBytes / 2 : 0; // endless blank lines must not keep the loop
             } else {
@@ -148,6 +155,12 @@ final class RequestBatch {
         }
     }
 
+    private Request admit(RequestReader.RawRequest raw) {
+        final Request request = permissions.admit(shared.machine().users(), RequestParser.parse(raw), raw.words());
+        return subscriber.isSubscribed() && conversation.profile().protocol == 2
+            ? Subscriber.restrict(request, raw.words()) : request;
+    }
+
     private RequestReader.RawRequest next() {
         final RequestReader.RawRequest first = deferred;
         deferred = null;
@@ -161,7 +174,13 @@ final class RequestBatch {
 
     private void read() throws IOException {
         final byte[] buffer = loop.buffer();
-        final int length = socket.read(buffer);
+        final int length;
+        try {
+            length = socket.read(buffer);
+        } catch (ProtocolException e) {
+            broken = e;
+            return;
+        }
         readable = length == buffer.length; // else that was all for now
         if (length < 0) {
             quit = true;
@@ -189,6 +208,7 @@ final class RequestBatch {
         if (answer.isPresent()) {
             slots.add(Slot.answered(answer.get()));
             if (request instanceof Request.OfConnection.Reset) {
+                subscriber.cancelAll();
                 permissions.logIn(Caller.ANONYMOUS);
                 return false; // a batch has one caller
             }
@@ -206,7 +226,7 @@ final class RequestBatch {
                 return !takesTime();
             }
             case Request.Plain plain -> {
-                slots.add(Slot.of(plain.call()));
+                slots.add(shared.node().channels().counting(Slot.of(plain.call())));
                 return !(takesTime() || plain.call() instanceof Call.Size || plain.call() instanceof Call.Revision);
             }
             case Request.Keys keys -> {
@@ -231,6 +251,10 @@ final class RequestBatch {
                 slots.add(Slot.answered(KvReply.Ok.OK));
                 return false;
             }
+            case NodeRequest asked -> {
+                last = asked;
+                return false;
+            }
             case AccessRequest asked -> {
                 last = asked;
                 return false;
@@ -245,7 +269,7 @@ final class RequestBatch {
 
     private boolean accept(Control control) {
         switch (control) {
-            case STATUS, INFO, NODES -> last = control;
+            case STATUS, NODES -> last = control;
             case AGE -> {
                 ages.set(slots.size());
                 slots.add(Slot.answered(KvReply.Ok.OK));
@@ -266,7 +290,8 @@ final class RequestBatch {
 
     /** Whether the client reads an answer to the {@link #last} request. */
     boolean isLastAnswered() {
-        return !unanswered.get(slots.size());
+        return !unanswered.get(slots.size()) || last instanceof NodeRequest.Subscribe
+            || last instanceof NodeRequest.Unsubscribe;
     }
 
     /** Writes the answer to a request. @return false when the client must take something before there is more */
@@ -292,6 +317,7 @@ final class RequestBatch {
     }
 
     private void releaseHeld() {
+        shared.node().requests().add(held.size());
         held.forEach(requests::release);
         held.clear();
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -44,16 +45,16 @@ public final class RespServer implements AutoCloseable {
     private static final long CONFIRMATION_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int LARGEST_BATCH = 1 << 20;
     private static final int SMALLEST_BATCH = 16 << 10;
-    private static final byte[] FULL = "-ERR too many connections at this node; close some or ask another node\r\n"
-        .getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FULL = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /**
      * Bounds what clients may take of this node.
      *
      * @param requestDeadline how long a request may look for a leader that answers it
-     * @param maxConnections  more are answered with an error and closed
+     * @param maxConnections  one more takes the place of an idle one, or is answered with an error and closed
      * @param readBudget      bytes of large commands read and not yet answered, of all connections together, and as
-     *                        many of large answers on their way through this node
+     *                        many of large answers on their way through this node; twice as many, outside the heap, of
+     *                        pipelines whose clients do not read yet; a quarter of messages that wait for subscribers
      */
     public record Settings(Duration requestDeadline, int maxConnections, long readBudget) {
         public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), 1_024, 64 << 20);
@@ -62,7 +63,7 @@ public final class RespServer implements AutoCloseable {
     /** What all connections of a node use. */
     record Shared(Replica replica, KvStateMachine machine, Router router, SessionPool sessions, ScanCursors cursors,
                   ReadBudget budget, ClientSnapshots snapshots, long requestDeadlineNs, AtomicLong connections,
-                  WebPages webPages, IntSupplier batchBytes, NodeAccess access) {
+                  WebPages webPages, IntSupplier batchBytes, NodeAccess access, NodeServices node) {
     }
 
     private final ServerSocket serverSocket;
@@ -70,6 +71,7 @@ public final class RespServer implements AutoCloseable {
     private final Shared shared;
     private final Upstreams upstreams;
     private final OpenConnections open;
+    private final ReadBudget readAhead;
     private final CompletableFuture<Users> confirmedUsers = new CompletableFuture<>();
     private final List<SocketLoop> loops;
     private final Thread acceptor;
@@ -78,19 +80,26 @@ public final class RespServer implements AutoCloseable {
     private volatile boolean closed;
 
     private RespServer(ServerSocket serverSocket, Replica replica, KvStateMachine machine, Settings settings,
-                       Protection protection) {
+                       Protection protection, HostPort advertised) {
         this.serverSocket = serverSocket;
         this.settings = settings;
         this.upstreams = new Upstreams(settings.readBudget, protection.connector());
+        this.readAhead = new ReadBudget(2 * settings.readBudget);
         this.open = new OpenConnections(settings.maxConnections);
         final Router router = new Router(replica, machine, upstreams);
         router.usersAreConfirmed(protection.usersIndex() == 0);
+        final Channels channels = new Channels(machine::users, settings.readBudget / 4);
+        machine.listen(channels);
+        final NodeServices node = new NodeServices(advertised, System.nanoTime(), open, new LongAdder(), channels,
+            new LeaderWatch(replica, router, advertised, channels, machine::users, settings.requestDeadline.toNanos()),
+            new Upstreams(settings.readBudget, protection.connector()));
         this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
             new ReadBudget(settings.readBudget), new ClientSnapshots(System::nanoTime),
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
-            this::batchBytes, NodeAccess.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()));
+            this::batchBytes, NodeAccess.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
+            node);
         this.loops =
             IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
                 .mapToObj(i -> new SocketLoop("resp-" + i, replica)).toList();
@@ -141,7 +150,14 @@ public final class RespServer implements AutoCloseable {
 
     public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings,
                                    Protection protection) {
-        final RespServer server = new RespServer(bound, replica, machine, settings, protection);
+        return start(bound, replica, machine, settings, protection,
+            new HostPort(bound.getInetAddress().getHostAddress(), bound.getLocalPort()));
+    }
+
+    /** Starts a server that tells its clients to reach it at {@code advertised}. */
+    public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings,
+                                   Protection protection, HostPort advertised) {
+        final RespServer server = new RespServer(bound, replica, machine, settings, protection, advertised);
         server.loops.forEach(SocketLoop::start);
         server.acceptor.start();
         server.idleLook.start();
@@ -220,7 +236,7 @@ public final class RespServer implements AutoCloseable {
             try {
                 final Socket socket = serverSocket.accept();
                 final Origin origin = Origin.of(socket.getInetAddress(), socket.getLocalAddress());
-                if (!open.makeRoom(origin)) {
+                if (!open.makeRoom(origin, System.nanoTime())) {
                     refuse(socket);
                 } else {
                     serve(socket.getChannel(), origin, loops.get(next++ % loops.size()));
@@ -233,7 +249,7 @@ public final class RespServer implements AutoCloseable {
     }
 
     private void serve(SocketChannel channel, Origin origin, SocketLoop loop) throws IOException {
-        final ClientSocket socket = new ClientSocket(channel, loop);
+        final ClientSocket socket = new ClientSocket(channel, loop, new ReadAhead(readAhead), shared.requestDeadlineNs);
         final ClientConnection connection = new ClientConnection(socket, origin, loop, shared, open::ended);
         open.add(connection, System.nanoTime());
         if (closed) { // close() may have gone through the open ones just before this one was among them
@@ -260,5 +276,6 @@ public final class RespServer implements AutoCloseable {
         loops.forEach(SocketLoop::close);
         open.closeAll();
         upstreams.close();
+        shared.node.statusLinks().close();
     }
 }

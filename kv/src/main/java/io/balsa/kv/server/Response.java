@@ -4,11 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.RespWriter;
 
-/** Writes the answer to one request. Unlike a {@link KvReply} it may have arrays within arrays. */
+/** Writes the answer to one request. Unlike a {@link KvReply} it may consist of several messages. */
 @FunctionalInterface
 interface Response {
     void writeTo(RespWriter writer) throws IOException;
@@ -19,6 +20,12 @@ interface Response {
 
     static KvReply text(String text) {
         return new KvReply.Bulk(text.getBytes(UTF_8));
+    }
+
+    /** Makes a map of names and values in turn. What is not a reply becomes a bulk string. */
+    static KvReply map(Object... fields) {
+        return new KvReply.Many(KvReply.Shape.MAP,
+            Stream.of(fields).map(field -> field instanceof KvReply reply ? reply : text(field.toString())).toList());
     }
 
     static KvReply texts(List<String> texts) {

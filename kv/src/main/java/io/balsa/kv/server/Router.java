@@ -139,7 +139,8 @@ final class Router {
         return status;
     }
 
-    private static Optional<HostPort> clientAddress(RaftStatus status) {
+    /** Returns where clients reach the leader, if that is another node. */
+    static Optional<HostPort> clientAddress(RaftStatus status) {
         if (status.leaderId() == Outcome.Rejected.NO_LEADER) {
             return Optional.empty();
         }

@@ -15,7 +15,7 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.Storage;
 
-/** A node's status as JSON, and the little of it that INFO shows. */
+/** Writes a node's status as JSON. */
 public final class StatusText {
     private static final String CLUSTER_ID = "cluster_id:";
     private static final String STATE_LIMIT = "stateLimit";
@@ -153,22 +153,7 @@ public final class StatusText {
         return limit == null ? Long.MAX_VALUE : limit.getAsLong();
     }
 
-    static String info(RaftStatus status, int sessions, int keys) {
-        // Each node takes writes. Clients of Redis refuse to send them to one that calls itself a replica.
-        return "# Server\r\nserver:balsa\r\nredis_mode:standalone\r\n# Replication\r\nrole:master\r\nraft_role:"
-            + role(status)
-            + "\r\n" + CLUSTER_ID + Long.toHexString(status.clusterId()) + "\r\nraft_term:" + status.term()
-            + "\r\nraft_leader:" + status.leaderId() + "\r\nraft_applied_index:"
-            + status.appliedIndex() + "\r\nsessions:" + sessions + "\r\n# Persistence\r\nrdb_bgsave_in_progress:"
-            + (status.snapshots().writing() ? 1 : 0) + "\r\nrdb_last_bgsave_status:"
-            + (status.snapshots().failure().isPresent() ? "err" : "ok") + "\r\nlog_durability:"
-            + status.durability().name().toLowerCase(Locale.ROOT) + "\r\nlog_first_index:"
-            + status.snapshots().firstIndex() + "\r\nsnapshot_index:" + status.snapshots().index()
-            + "\r\nsnapshots_taken:" + status.snapshots().taken() + "\r\nsnapshots_installed:"
-            + status.snapshots().installed() + "\r\n# Keyspace\r\ndb0:keys=" + keys + "\r\n";
-    }
-
-    /** The cluster's id in what {@link #info} made; empty where a node of another version leaves it out. */
+    /** The cluster's id in the answer to INFO; empty where a node of another version leaves it out. */
     public static OptionalLong clusterIdIn(String info) {
         return info.lines().filter(line -> line.startsWith(CLUSTER_ID))
             .mapToLong(line -> Long.parseUnsignedLong(line.substring(CLUSTER_ID.length()).strip(), 16)).findFirst();

@@ -51,6 +51,20 @@ class RequestReaderTest {
     }
 
     @Test
+    void inlineCommandsHaveTheQuotesOfRedis() throws Exception {
+        assertEquals(List.of("SET a  b \n\"AxZ", "ECHO it's\\n", "SET  ключ", "GET ab c"), read("""
+            SET "a  b" "\\n\\"\\x41\\xZ"
+            ECHO 'it\\'s\\n'
+            SET "" ключ
+            GET a"b c"
+            """, 3));
+        assertEquals(3, InlineWords.split("SET \"a b\" '' ").size());
+        for (final String wrong : List.of("GET \"a", "GET 'a'b", "GET \"a\\")) {
+            assertThrows(ProtocolException.class, () -> read(wrong + "\n", 1_000));
+        }
+    }
+
+    @Test
     @DisplayName("what a client may well write is no HTTP")
     void whatAClientMayWriteIsNoHttp() throws Exception {
         final List<String> lines = List.of("SET page HTTP/1.1", "GET HTTP/1.1", "GET post", "SET / HTTP/1.1");

@@ -215,7 +215,7 @@ class AclTest {
         assertEquals(before, ask(admin, "ACL LIST"));
         assertEquals("[user admin on # ~* +@all, user default off nopass ~* +@all, user reader on # ~* -@all +@read, "
             + "user shop on # ~* -@all +@read +@write]", before.toString().replaceAll("#\\w{16}", "#"));
-        assertEquals("[flags, [off, nopass], passwords, [], commands, +@all, keys, ~*, channels, , selectors, []]",
+        assertEquals("[flags, [off, nopass], passwords, [], commands, +@all, keys, ~*, channels, &*, selectors, []]",
             ask(admin, "ACL GETUSER default").toString());
     }
 

@@ -85,8 +85,8 @@ class ConversationTest {
             after("CLIENT ID", "CLIENT GETNAME", "CLIENT SETNAME me", "client getname", "RESET", "CLIENT GETNAME"));
         assertEquals(List.of("OK", "OK", "OK"),
             after("CLIENT SETINFO LIB-NAME x", "CLIENT NO-EVICT on", "CLIENT NO-TOUCH off"));
-        final String[] refused = {"CLIENT", "CLIENT TRACKING ON", "CLIENT PAUSE 1000", "CLIENT KILL ID 7",
-            "CLIENT LIST", "CLIENT NONSENSE", "CLIENT REPLY LATER", "CLIENT NO-EVICT maybe", "CLIENT SETNAME"};
+        final String[] refused = {"CLIENT", "CLIENT TRACKING ON", "CLIENT PAUSE 1000", "CLIENT KILL ID x",
+            "CLIENT LIST TYPE", "CLIENT NONSENSE", "CLIENT REPLY LATER", "CLIENT NO-EVICT maybe", "CLIENT SETNAME"};
         assertEquals(Arrays.stream(refused).map(line -> "ERR").toList(), after(refused));
     }
 }

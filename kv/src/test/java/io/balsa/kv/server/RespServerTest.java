@@ -55,7 +55,7 @@ class RespServerTest {
             .add("MGET", "k", "x").add("DECR", "k").add("DECRBY", "k", "2").add("APPEND", "k", "0").add("STRLEN", "k")
             .add("EXISTS", "k", "k").add("DEL", "k").add("ECHO", "end").send();
         final List<Object> replies = client.read(14);
-        assertTrue(replies.get(4).toString().startsWith("-ERR unknown command 'NOPE'; "), replies.toString());
+        assertTrue(replies.get(4).toString().startsWith("-ERR unknown command 'NOPE', "), replies.toString());
         replies.remove(4);
         assertEquals(List.of("+OK", "1", "+PONG", 2L, 7L, List.of("7", "absent"), 6L, 4L, 2L, 2L, 2L, 1L, "end"),
             replies);
@@ -147,7 +147,7 @@ class RespServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"*1\r\n:5\r\n", "$3\r\nfoo\r\n", "*100000000\r\n", "*2\r\n$1\r\na\r\n*1\r\n",
-        "*1\r\n$-1\r\n", "*1\r\n$abc\r\n", "*1\r\n$999999999999\r\n", "-ERR no\r\n", "SET \"quoted\" x\r\n",
+        "*1\r\n$-1\r\n", "*1\r\n$abc\r\n", "*1\r\n$999999999999\r\n", "-ERR no\r\n", "SET \"quoted x\r\n",
         "*2\r\n$3\r\nGET\r\nk\r\n"})
     void whatIsNotRespIsAnsweredAndTheConnectionClosed(String garbage) throws IOException {
         client.add("SET", "k", "before").raw(garbage).send();
@@ -402,11 +402,11 @@ class RespServerTest {
     @Test
     void commandsThatClientLibrariesSendFirstAreAnswered() throws IOException {
         assertEquals("+OK", client.ask("SELECT", "0"));
-        assertRefused("-ERR there is one database", client.ask("select", "1"));
+        assertRefused("-ERR DB index is out of range", client.ask("select", "1"));
         assertEquals("+OK", client.ask("CLIENT", "SETNAME", "me"));
         assertEquals(List.of(), client.ask("COMMAND", "DOCS"));
-        assertEquals(List.of(), client.ask("CONFIG", "GET", "save"));
-        assertRefused("-NOPROTO ", client.ask("HELLO", "3"));
+        assertEquals(List.of("save", ""), client.ask("CONFIG", "GET", "save"));
+        assertRefused("-NOPROTO ", client.ask("HELLO", "4"));
         assertTrue(((List<?>) client.ask("hello", "2")).contains("balsa"));
         assertTrue(client.ask("INFO").toString().contains("server:balsa"));
         assertEquals("x", client.ask("PING", "x"));
@@ -501,10 +501,11 @@ class RespServerTest {
         final List<RespSocket> others = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             others.add(connect());
-            assertEquals("+PONG", others.get(i).ask("PING"));
+            others.get(i).ask("SUBSCRIBE", "news"); // a subscriber is never idle
         }
+        client.ask("SUBSCRIBE", "news");
         try (RespSocket tooMany = connect()) {
-            assertRefused("-ERR too many connections", tooMany.read());
+            assertRefused("-ERR max number of clients reached", tooMany.read());
             assertEquals("closed", tooMany.read());
         }
         for (final RespSocket other : others) {
@@ -518,6 +519,23 @@ class RespServerTest {
                 reply = again.ask("PING");
             } catch (IOException e) {
                 reply = "reset";
+            }
+        }
+    }
+
+    @Test
+    void theLongestIdleConnectionGivesWayToANewOne() throws Exception {
+        client.ask("SUBSCRIBE", "news");
+        try (RespSocket used = connect(); RespSocket vanished = connect(); RespSocket younger = connect()) {
+            assertEquals("+OK", vanished.ask("CLIENT", "SETNAME", "vanished"));
+            assertEquals("+PONG", younger.ask("PING"));
+            while (used.ask("CLIENT", "LIST").toString().matches("(?s).*name=vanished age=\\d+ idle=0 .*")) {
+                Thread.sleep(20);
+            }
+            try (RespSocket newcomer = connect()) {
+                assertEquals("+PONG", newcomer.ask("PING"));
+                assertEquals("closed", vanished.read());
+                assertEquals("+PONG", younger.ask("PING"));
             }
         }
     }

@@ -78,6 +78,9 @@ public final class RespSocket implements AutoCloseable {
                 in.readNBytes(2);
                 yield text;
             }
+            case '_', ',' -> line;
+            case '%' -> "%" + read(2 * Integer.parseInt(line.substring(1)));
+            case '~', '>' -> line.substring(0, 1) + read(Integer.parseInt(line.substring(1)));
             case '*' -> line.equals("*-1") ? "absent" : read(Integer.parseInt(line.substring(1)));
             default -> throw new IOException("not RESP: " + line);
         };

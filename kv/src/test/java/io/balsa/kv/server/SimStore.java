@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.server.Route.Attempt;
 import io.balsa.kv.server.Route.Result;
@@ -245,6 +246,7 @@ public final class SimStore implements AutoCloseable {
                 case Request.OfSnapshots other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.OfGroup other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case AccessRequest other -> throw new IllegalArgumentException("not for a replica: " + other);
+                case NodeRequest other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.Control other -> throw new IllegalArgumentException("not for a replica: " + other);
                 case Request.OfConnection other -> throw new IllegalArgumentException("not for a replica: " + other);
             };

@@ -1,0 +1,68 @@
+package io.balsa.kv.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+import io.balsa.kv.resp.HostPort;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Sends whole pipelines before it reads a reply, as Jedis and redis-py do. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class LongPipelineTest {
+    private static final String VALUE = "v".repeat(200_000);
+    /** More than the kernel's buffers hold in both directions. */
+    private static final int PAIRS = 250;
+
+    private final FakeCluster cluster = new FakeCluster(1);
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aPipelineWithinTheBoundIsServedAndItsMemoryIsFreed() throws IOException {
+        try (RespServer server = start(Duration.ofSeconds(20), 25 << 20);
+             RespSocket client = new RespSocket(server.port())) {
+            for (long round = 0; round < 2; round++) {
+                send(client);
+                for (int i = 1; i <= PAIRS; i++) {
+                    assertEquals(List.of(VALUE, round * PAIRS + i), client.read(2));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aLongerPipelineEndsWithTheReasonAndOnlyTheAnsweredRequestsWereExecuted() throws IOException {
+        try (RespServer server = start(Duration.ofSeconds(1), 2 << 20);
+             RespSocket client = new RespSocket(server.port());
+             RespSocket other = new RespSocket(server.port())) {
+            send(client);
+            long counted = 0;
+            Object reply = client.read();
+            for (; reply instanceof Long || reply.equals(VALUE); reply = client.read()) {
+                counted += reply instanceof Long ? 1 : 0;
+            }
+            GuardedNodes.assertStarts("-ERR the pipeline is too long: this node keeps 4 MiB", reply);
+            assertEquals("closed", client.read());
+            assertEquals(counted + 1, other.ask("INCR", "n"));
+        }
+    }
+
+    private RespServer start(Duration patience, long budget) {
+        return RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)), cluster.member(0),
+            cluster.machines.getFirst(), new RespServer.Settings(patience, 4, budget));
+    }
+
+    private static void send(RespSocket client) throws IOException {
+        for (int i = 0; i < PAIRS; i++) {
+            client.add("ECHO", VALUE).add("INCR", "n").send();
+        }
+    }
+}
