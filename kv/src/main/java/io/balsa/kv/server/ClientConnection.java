@@ -8,7 +8,9 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HttpException;
+import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.RespWriter;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
@@ -314,7 +316,10 @@ final class ClientConnection {
             }
             if (batch.last() != null) {
                 writer.flush(); // what was before need not wait for a snapshot
-                final Response response = blocking.answer(batch.last());
+                final Response response = batch.last() instanceof Request.Plain(Call.Update pop)
+                    ? Response.of(
+                        new BlockingPop(shared, pipeline, conversation.reads(), pop).await(socket::clientHasLeft))
+                    : blocking.answer(batch.last());
                 writer.protocol(profile().protocol);
                 if (batch.isLastAnswered()) {
                     response.writeTo(writer);

@@ -175,7 +175,7 @@ final class Pipeline {
             start();
         }
         if (!begun) {
-            router.levels().await(slots, reads.needed(), deadlineNs);
+            router.levels().await(slots, reads.needed(), deadlineNs - requestDeadlineNs / 2); // the rest needs time too
         }
         while (next < slots.size()) {
             numberFrom(slots, next);

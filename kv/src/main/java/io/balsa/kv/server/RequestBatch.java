@@ -108,11 +108,6 @@ final class RequestBatch {
         return !collectedAll || socket.hasReadAhead();
     }
 
-    /** Tells without waiting whether the client has closed. For the thread that has the connection. */
-    boolean clientHasLeft() {
-        return socket.clientHasLeft();
-    }
-
     /** Takes all that is there, within bounds. On the loop's thread. */
     void collect() throws IOException {
         final int batchBytes = shared.batchBytes().getAsInt();
@@ -224,6 +219,10 @@ final class RequestBatch {
             case Request.InSession inSession -> {
                 slots.add(Slot.inSession(inSession));
                 return !takesTime();
+            }
+            case Request.Plain plain when BlockingPop.waits(plain.call()) -> {
+                last = plain;
+                return false;
             }
             case Request.Plain plain -> {
                 slots.add(shared.node().channels().counting(Slot.of(plain.call())));

@@ -20,7 +20,7 @@ record TrialRoute(LocalRoute local, Trials trials) implements Route {
                 return false;
             }
 
-            /** Does all the work, since only a thread that waits may run a script. */
+            // does all the work, since only a thread that waits may run a script
             @Override
             public Result await(long deadlineNs) {
                 return trials.run(command, (effects, growth) -> local

@@ -75,6 +75,27 @@ class AclTest {
 
     @ParameterizedTest
     @ValueSource(ints = {LEADER, FOLLOWER})
+    void aWriteNeedsItsRightHoweverItIsWrapped(int node) throws IOException {
+        final RespSocket admin = nodes.lock();
+        nodes.cluster.tellTime(1);
+        final RespSocket reader = nodes.login(node, "reader");
+        for (final String line : List.of("EVAL return(1) 0", "SCRIPT FLUSH", "BALSA.IF k 0 SET k v", "BLPOP k 0",
+            "BALSA.EXEC 0 3 SET k v", "BALSA.PACKED HSET k f v", "PUBLISH c m", "COPY a b")) {
+            assertStarts("-NOPERM", ask(reader, line));
+        }
+        assertStarts("-ERR Write commands are not allowed", ask(reader, "EVAL_RO redis.call('incr','k') 0"));
+        assertEquals(-2L, ask(reader, "TTL k"));
+
+        final RespSocket shop = nodes.login(node, "shop");
+        ask(shop, "MULTI");
+        assertEquals("+QUEUED", ask(shop, "INCR k"));
+        ask(admin, "ACL SETUSER shop -@write");
+        assertStarts("-NOPERM", ask(shop, "EXEC"));
+        assertEquals(0L, ask(admin, "DBSIZE"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
     void aPipelineChangesItsUserExactlyWhereItSaysSo(int node) throws IOException {
         nodes.lock();
         final RespSocket client = nodes.client(node);

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 
 import io.balsa.kv.data.Limits;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,8 @@ final class TransactionsTest extends AtLevel2 {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SET there 1", "DEL there", "SET absent 1", "SET absent 1; DEL absent"})
+    @ValueSource(strings = {"SET there 1", "DEL there", "SET absent 1", "SET absent 1; DEL absent", "FLUSHALL",
+        "EXPIRE there 9"})
     void anyChangeOfAWatchedKeyCancels(String change) throws IOException {
         say(follower, "SET there 1; WATCH there absent");
         say(leader, change);
@@ -59,6 +62,15 @@ final class TransactionsTest extends AtLevel2 {
         say(leader, "SET other 1; DEL other gone; CAS there 2 3");
         cluster.lead(1);
         assertEquals("[+OK]", say(follower, "MULTI; SET a 1; EXEC"));
+    }
+
+    @Test
+    void aRemovalThatIsForgottenStillCancels() throws IOException {
+        final List<String> many = IntStream.range(0, 5_000).mapToObj(Integer::toString).toList();
+        say(follower, "WATCH w");
+        say(leader, "SET w 1; DEL w; MSET " + String.join(" v ", many) + " v; DEL " + String.join(" ", many));
+        assertEquals("absent", say(follower, "MULTI; SET a 1; EXEC"));
+        assertEquals("[+OK]", say(follower, "WATCH w; MULTI; SET a 1; EXEC"));
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,23 +36,29 @@ final class TrialsTest extends AtLevel2 {
         }
     }
 
-    /** Runs a script on a view that lacks an entry which is already in the log. */
-    private Object evalBehind(Callable<?> entry, int offers, String script) throws Exception {
+    /** Runs a script on a view that lacks the entries which wait at the gate. */
+    private Object evalAndOpenGate(String script) throws IOException {
         final int before = cluster.offered.get();
-        cluster.shutGate();
-        entry.call();
-        awaitOffered(before + offers);
         follower.add("EVAL", script, "1", "k").send();
-        awaitOffered(before + offers + 1);
+        awaitOffered(before + 1);
         cluster.openGate();
         return follower.read();
     }
 
-    private Object evalBehindSet(String script) throws Exception {
-        return evalBehind(() -> {
-            leader.add("SET", "k", "10").send();
-            return null;
-        }, 1, script);
+    private Object evalBehindSet(String script) throws IOException {
+        final int before = cluster.offered.get();
+        cluster.shutGate();
+        leader.add("SET", "k", "10").send();
+        awaitOffered(before + 1);
+        return evalAndOpenGate(script);
+    }
+
+    private Object evalBehindTime(String script) throws IOException {
+        cluster.shutGate();
+        final CompletableFuture<Void> told = cluster.offerTime(START + 5_000);
+        final Object reply = evalAndOpenGate(script);
+        told.join();
+        return reply;
     }
 
     @Test
@@ -68,13 +74,12 @@ final class TrialsTest extends AtLevel2 {
     @Test
     void aScriptReadsThePresentTime() throws Exception {
         say(leader, "SET k v PX 9000");
-        assertEquals(4_000L, evalBehind(() -> cluster.offerTime(START + 5_000), 0, "return redis.call('pttl', 'k')"));
+        assertEquals(4_000L, evalBehindTime("return redis.call('pttl', 'k')"));
     }
 
     @Test
     void aLeaseBeginsAtItsEntryHoweverOldTheViewIs() throws Exception {
-        evalBehind(() -> cluster.offerTime(START + 5_000), 0, "redis.call('hset', 'k', 'me', 1) "
-            + "redis.call('pexpire', 'k', 100)");
+        evalBehindTime("redis.call('hset', 'k', 'me', 1) redis.call('pexpire', 'k', 100)");
         assertEquals("100", say(leader, "PTTL k"));
     }
 
