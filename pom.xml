@@ -517,6 +517,14 @@
       </properties>
     </profile>
     <profile>
+      <!-- the store with real client libraries of Redis: -Pclients verify -pl kv/clients -am -->
+      <id>clients</id>
+      <properties>
+        <test.groups>clients</test.groups>
+      </properties>
+      <modules><module>kv/clients</module></modules>
+    </profile>
+    <profile>
       <!-- every lab scenario under 1,000 seeds, for hours: -Plabs verify -Dseeds=N -->
       <id>labs</id>
       <properties>

@@ -61,5 +61,17 @@
         <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- the tests in clients/ start their nodes as the tests here do -->
+      <id>clients</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -1,0 +1,40 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.balsa</groupId>
+    <artifactId>balsa</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>kv-clients</artifactId>
+  <description>Tests of the store with real client libraries of Redis. Built with -Pclients only.</description>
+  <properties>
+    <module.name>io.balsa.kv.clients</module.name>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- the libraries disagree on versions of what they share, and nothing here is shipped -->
+    <enforcer.skip>true</enforcer.skip>
+    <netty.version>4.2.18.Final</netty.version>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>4.8.0</version><scope>test</scope></dependency>
+    <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>8.0.2</version><scope>test</scope></dependency>
+    <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>7.9.0.RELEASE</version><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <!-- ProcessCluster finds the store's jar and launcher from there -->
+        <configuration><workingDirectory>${project.basedir}/..</workingDirectory></configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
