@@ -1,6 +1,7 @@
 package io.balsa.kv.command;
 
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.SHOWS_TIME;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
 
@@ -45,7 +46,7 @@ final class ExpiryCommands {
 
     private static CommandSpec setting(String name, ExpiryForm form) {
         final String command = name.toLowerCase(Locale.ROOT);
-        return ofKey(name, -3, (keys, arguments) -> expire(keys, arguments, form, command), WRITES);
+        return ofKey(name, -3, (keys, arguments) -> expire(keys, arguments, form, command), WRITES, GROWS);
     }
 
     private static KvReply expire(Keyspace keys, List<byte[]> arguments, ExpiryForm form, String command) {

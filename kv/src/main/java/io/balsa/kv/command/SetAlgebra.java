@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.balsa.kv.data.Element;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.TableValue;
 
 /** Combines sets and sorted sets. Each operation looks at no more elements than its operands hold together. */
@@ -55,6 +56,7 @@ enum SetAlgebra {
             }
             if (member != null) {
                 common.add(member);
+                requireRoom(common.size());
             }
         }
         return common;
@@ -66,12 +68,14 @@ enum SetAlgebra {
             for (final Element member : operand.set.elements()) {
                 all.merge(member, weighted(member, operand),
                     (present, next) -> present.withScore(aggregate.of(present.score(), next.score())));
+                requireRoom(all.size());
             }
         }
         return new ArrayList<>(all.values());
     }
 
     private static List<Element> difference(List<Operand> operands) {
+        requireRoom(operands.getFirst().set.size());
         final Set<Element> rest = new TreeSet<>(Element::compareByBucket);
         operands.getFirst().set.elements().forEach(rest::add);
         for (final Operand operand : operands.subList(1, operands.size())) {
@@ -82,6 +86,14 @@ enum SetAlgebra {
             }
         }
         return new ArrayList<>(rest);
+    }
+
+    /** Bounds the memory that the result takes beside the state. */
+    private static void requireRoom(int members) {
+        if (members > Limits.REPLY_VALUES) {
+            throw new CommandException("the operation would hold more than " + Limits.REPLY_VALUES
+                + " members at once; use smaller sets, or scan");
+        }
     }
 
     /** Redis adds scores in this order too, which shows in their rounding. */

@@ -28,7 +28,7 @@ final class StringCommands {
         ofKey("PSETEX", 4, settingFor(ExpiryForm.PX, "psetex"), WRITES, GROWS),
         ofKey("GETSET", 3, StringCommands::getAndSet, WRITES, GROWS),
         ofKey("GETDEL", 2, StringCommands::getAndDelete, WRITES),
-        ofKey("GETEX", -2, StringCommands::getAndExpire, WRITES),
+        ofKey("GETEX", -2, StringCommands::getAndExpire, WRITES, GROWS),
         ofKey("APPEND", 3, StringCommands::append, WRITES, GROWS),
         ofKey("SETRANGE", 4, StringCommands::setRange, WRITES, GROWS, AMPLIFIES),
         ofKey("CAS", 4, (keys, arguments) -> swap(keys, arguments, arguments.get(1)), WRITES, GROWS),

@@ -19,7 +19,7 @@ public final class RequestReader {
      * Holds one request as it came.
      *
      * @param words    the command's name and its arguments
-     * @param refusal  null, or why this command must not be executed; then {@code words} is empty
+     * @param refusal  null, or why this command must not be executed; then {@code words} has at most its name
      * @param bytes    how long it is
      * @param reserved what it holds of the {@link ReadBudget}
      */
@@ -239,14 +239,14 @@ public final class RequestReader {
     private void finish() {
         complete.add(refusal == null
             ? new RawRequest(words, null, (int) bytes, reserved)
-            : new RawRequest(List.of(), refusal, 0, 0));
+            : new RawRequest(words, refusal, 0, 0));
         reserved = 0; // it goes with the request
         words = new ArrayList<>();
     }
 
     private void refuse(KvReply.Code code, String message) {
         refusal = new KvReply.Failure(code, message);
-        words.clear();
+        words = new ArrayList<>(words.stream().limit(1).filter(name -> name.length <= Limits.ENVELOPE_BYTES).toList());
         budget.release(reserved);
         reserved = 0;
     }

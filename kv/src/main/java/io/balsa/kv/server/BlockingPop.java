@@ -49,7 +49,7 @@ final class BlockingPop {
             && CommandTable.find(command.name()) instanceof CommandSpec spec && spec.has(CommandSpec.Trait.BLOCKS);
     }
 
-    /** Returns the reply; throws when the client leaves first, so that no element is popped for it. */
+    /** Returns the reply; throws when the client leaves between attempts. One under way still pops its element. */
     KvReply await(BooleanSupplier clientHasLeft) throws IOException {
         final long startNs = System.nanoTime();
         KvReply reply = attempt();
@@ -58,7 +58,7 @@ final class BlockingPop {
         }
         final long millis = Blocking.timeoutMillis(spec, arguments);
         final long timeoutNs = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
-        try (KeyWaiters.Place place = shared.router().waiters().join(Blocking.awaitedKeys(spec, arguments))) {
+        try (KeyWaiters.Place place = shared.router().waiters().join(Blocking.awaitedKeys(spec, arguments), type())) {
             while (isNull(reply)) {
                 final long nowNs = System.nanoTime();
                 if (clientHasLeft.getAsBoolean()) {
@@ -77,8 +77,11 @@ final class BlockingPop {
 
     private boolean isFilled(byte[] key) {
         final Item item = shared.machine().view().item(key);
-        return item != null && item.revision() > triedRevision
-            && item.value().type() == (spec.name().startsWith("BZ") ? ValueType.ZSET : ValueType.LIST);
+        return item != null && item.revision() > triedRevision && item.value().type() == type();
+    }
+
+    private ValueType type() {
+        return spec.name().startsWith("BZ") ? ValueType.ZSET : ValueType.LIST;
     }
 
     private KvReply attempt() throws IOException {

@@ -78,8 +78,8 @@ final class OpenTransaction {
             case Step step -> Taken.answered(KvReply.Failure.error(step + " without MULTI"));
             case Request.OfTransaction.Watch watch ->
                 new Taken(new Request.Plain(new Call.Revision()), reply -> watch(watch.keys(), reply));
-            case Request.Immediate refused when !words.isEmpty() -> {
-                hasLostWatch |= words.size() > 1 && CommandTable.name(words.getFirst()).equals("WATCH");
+            case Request.Immediate(KvReply.Failure why) when why.code() != KvReply.Code.ERR && !words.isEmpty() -> {
+                hasLostWatch |= CommandTable.name(words.getFirst()).equals("WATCH");
                 yield new Taken(request, null);
             }
             default -> new Taken(request, null);
@@ -148,7 +148,7 @@ final class OpenTransaction {
     }
 
     private static String tooLong() {
-        return "the transaction would be " + Command.tooLong();
+        return "the transaction exceeds " + Limits.COMMAND_BYTES + " bytes or " + Limits.ARGUMENTS + " words; split it";
     }
 
     private Taken fail(KvReply why) {
@@ -159,7 +159,7 @@ final class OpenTransaction {
     private Taken execute() {
         try {
             if (hasFailed || hasLostWatch) {
-                return Taken.answered(ABORTED);
+                return Taken.answered(hasFailed ? ABORTED : KvReply.Many.ABSENT); // WATCH loops retry on null
             }
             final Command command = new Transaction(watched, commands).command();
             final SortedMap<Integer, KvReply> ofNode = known;

@@ -16,6 +16,7 @@ import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.PackedReply;
@@ -179,7 +180,7 @@ final class RemoteRoute implements Route {
         return switch (failure.code()) {
             case ERR, STALE, SEQUENCE, SESSIONEXPIRED, NOPROTO, EXECABORT, WRONGTYPE, VERBATIM ->
                 new Result.Answered(reply);
-            case NOTLEADER, OVERLOADED, UNAVAILABLE -> new Result.Refused(failure, true);
+            case NOTLEADER, OVERLOADED, UNAVAILABLE -> new Result.Refused(failure, !failure.equals(Effects.OUTDATED));
             case TOOLARGE, DISKFULL, OOM, NOAUTH, NOPERM, WRONGPASS -> new Result.Refused(failure, false);
             case UNKNOWN -> new Result.Lost(failure.message());
         };

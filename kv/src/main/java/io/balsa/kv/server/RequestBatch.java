@@ -51,6 +51,7 @@ final class RequestBatch {
     private Request last;
     /** Follows these requests and cannot be understood. Or null. */
     private ProtocolException broken;
+    private boolean hasSlowSlot;
     private boolean becomesDirect;
     private boolean quit;
     /** Whether the socket may hold something, and whether all that was read is here or was answered. */
@@ -90,7 +91,7 @@ final class RequestBatch {
 
     /** Whether some of it takes long, or may have to wait. */
     boolean takesTime() {
-        return last != null || broken != null || (!slots.isEmpty() && slots.getLast().takesTime());
+        return last != null || broken != null || hasSlowSlot;
     }
 
     /** Whether the client wants no more of this connection. */
@@ -124,13 +125,14 @@ final class RequestBatch {
                 more = false; // everything before it is answered first
             } else if (raw != null) {
                 final Request request = admit(raw);
-                if (!conversation.reads().admit(request)) {
+                if ((hasSlowSlot && !isLook(request)) || !conversation.reads().admit(request)) {
                     deferred = raw;
                     break;
                 }
                 held.add(raw);
                 bytes += raw.bytes() + REQUEST_BYTES;
                 more = take(request, raw.words());
+                hasSlowSlot |= !slots.isEmpty() && slots.getLast().takesTime();
                 final Call call = slots.isEmpty() ? null : slots.getLast().call;
                 lastWrite = call != null && !(call instanceof Call.Look) ? slots.size() - 1 : lastWrite;
             } else if (readable || socket.hasReadAhead()) {
@@ -148,6 +150,11 @@ final class RequestBatch {
                 slots.set(i, Slot.of(new Call.Update(point.command())).shownAs(slots.get(i).shown));
             }
         }
+    }
+
+    /** Only looks follow a slow one: a write would send it through the log, to every member. */
+    private static boolean isLook(Request request) {
+        return request instanceof Request.Plain(Call.Look look);
     }
 
     private Request admit(RequestReader.RawRequest raw) {
@@ -218,7 +225,7 @@ final class RequestBatch {
             case Request.Immediate immediate -> slots.add(Slot.answered(immediate.reply()));
             case Request.InSession inSession -> {
                 slots.add(Slot.inSession(inSession));
-                return !takesTime();
+                return !slots.getLast().endsBatch();
             }
             case Request.Plain plain when BlockingPop.waits(plain.call()) -> {
                 last = plain;
@@ -226,7 +233,7 @@ final class RequestBatch {
             }
             case Request.Plain plain -> {
                 slots.add(shared.node().channels().counting(Slot.of(plain.call())));
-                return !(takesTime() || plain.call() instanceof Call.Size || plain.call() instanceof Call.Revision);
+                return !slots.getLast().endsBatch();
             }
             case Request.Keys keys -> {
                 slots.add(KeyWalks.keys(keys.pattern(), shared.machine().view().knowsTime()));
@@ -307,6 +314,7 @@ final class RequestBatch {
     /** All is answered: lets go of it. */
     void clear() {
         slots.clear();
+        hasSlowSlot = false;
         unanswered.clear();
         ages.clear();
         last = null;

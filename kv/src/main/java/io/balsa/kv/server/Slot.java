@@ -6,6 +6,7 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Needs;
 
 /** One request of a pipeline on its way to an answer. */
 final class Slot {
@@ -62,7 +63,16 @@ final class Slot {
     /** Tells whether it may keep a thread busy for long, which the loop of many connections must not be. */
     boolean takesTime() {
         return call instanceof Call.Range || runsAtLeader()
-            || (call instanceof Call.Point(Command command) && command.isOfLevel2() && command.name().equals("KEYS"));
+            || (call instanceof Call.Point(Command command) && command.needs(Needs.EFFORT));
+    }
+
+    /**
+     * Tells whether no request may follow it in its batch. Looks of the whole store must not show later writes; the
+     * long replies of logged commands must not pile up before the client has read any.
+     */
+    boolean endsBatch() {
+        return call instanceof Call.Range || call instanceof Call.Size || call instanceof Call.Revision
+            || (call instanceof Call.Update(Command command) && command.needs(Needs.TRIAL | Needs.EFFORT));
     }
 
     /** Trying these twice does no harm: nothing is read from a log entry, and a session too many expires. */

@@ -23,7 +23,8 @@ import io.balsa.raft.Outcome;
  * nothing, and the script is run on the newer state.
  *
  * <p>Two rules keep that rare. Scripts with the same first key take turns. A script that was outdated several times
- * holds back all other writes until it is committed, so it cannot starve. Neither is needed for safety. For any thread.
+ * holds back all other writes for as many runs again; if expiries outdate those too, it is refused. Neither rule is
+ * needed for safety. For any thread.
  */
 final class Trials {
     private static final int TURNS = 1_024;
@@ -62,9 +63,10 @@ final class Trials {
     Result run(Command command, Log log, long deadlineNs) {
         return holding(turnOf(command), deadlineNs, BUSY, () -> {
             final Result result = repeat(command, log, 0, deadlineNs);
-            return !isOutdated(result) ? result : holding(alone, deadlineNs, BUSY, () -> {
+            final Semaphore others = command.isRead() ? new Semaphore(1) : alone; // a reader holds back no writer
+            return !isOutdated(result) ? result : holding(others, deadlineNs, BUSY, () -> {
                 final Result last = repeat(command, log, OUTDATED_BEFORE_ALONE, deadlineNs);
-                return isOutdated(last) ? new Result.Refused(Effects.OUTDATED, true) : last;
+                return isOutdated(last) ? new Result.Refused(Effects.OUTDATED, false) : last;
             });
         });
     }

@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.StringValue;
 import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
 
@@ -42,6 +43,8 @@ sealed class Draft implements Keyspace permits TracedDraft {
     private final List<Event> events = new ArrayList<>(0);
     private KvView view;
     private RandomGenerator random;
+    private long elementsSeen;
+    private long stringBytes;
 
     /** Begins the draft of the entry at {@code index}. */
     Draft(KvView view, long index, long seed) {
@@ -63,6 +66,16 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return events;
     }
 
+    /** Counts the keys that were walked and the elements of the values that were handed out. */
+    final long elementsSeen() {
+        return elementsSeen;
+    }
+
+    /** Counts the bytes of the strings that were set. The view below keeps the old ones alive meanwhile. */
+    final long stringBytes() {
+        return stringBytes;
+    }
+
     final Mark mark() {
         return new Mark(view, events.size());
     }
@@ -74,9 +87,11 @@ sealed class Draft implements Keyspace permits TracedDraft {
 
     /** Removes keys that have expired, the earliest first. */
     final void removeExpired(int most) {
+        final long written = view.written();
         for (int i = 0; i < most && !view.expiries().isEmpty() && view.expiries().first().at() <= view.now(); i++) {
             replace(view.expiries().first().key(), null);
         }
+        view = view.writtenAt(written);
     }
 
     /** Looks a key up. Every question about one key comes through here. */
@@ -105,7 +120,9 @@ sealed class Draft implements Keyspace permits TracedDraft {
     @Override
     public final Value get(byte[] key) {
         final Item item = item(key);
-        return item == null ? null : item.value();
+        final Value value = item == null ? null : item.value();
+        elementsSeen += value == null ? 0 : value.partCount();
+        return value;
     }
 
     @Override
@@ -117,6 +134,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
     @Override
     public final void put(byte[] key, Value value, long expiresAt) {
         Needs.checkKey(key);
+        stringBytes += value instanceof StringValue string ? string.bytes().length : 0;
         if (expiresAt <= view.now()) {
             remove(key);
         } else {
@@ -147,7 +165,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
     @Override
     public Iterable<byte[]> keysFrom(byte[] first) {
         final KvView walked = view;
-        return () -> walked.map().tailMap(first, true).entrySet().stream()
+        return () -> walked.map().tailMap(first, true).entrySet().stream().peek(pair -> elementsSeen++)
             .filter(pair -> pair.getValue().expiresAt() > walked.now()).map(Map.Entry::getKey).iterator();
     }
 

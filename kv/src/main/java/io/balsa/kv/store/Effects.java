@@ -18,27 +18,30 @@ import io.balsa.kv.wire.OpCode;
  *
  * <p>The arguments of its command are pieces of one stream, in the words of {@link KvSnapshot}:
  * <pre>
- *   watched  (bytes  revision) ...  read  (bytes  revision) ...  storeRevision  time  latest
+ *   watched  (bytes  revision) ...  read  (bytes  revision) ...  storeRevision  written  time  latest
  *   writes  (words  bytes ...) ...  reply
  * </pre>
  *
  * @param watched       as in a {@link Transaction}
  * @param read          keys that must have exactly these revisions
  * @param storeRevision that the store must have, or {@link #ANY}
+ * @param written       the {@link KvView#written} that it must have, or {@link #ANY}. A list of keys outlasts the
+ *                      expiry of one, or a script would never get through a store in which keys expire all the time
  * @param time          that the script has read and the writes are executed at, or {@link #ANY}: that of the entry
  * @param latest        the cluster time after which {@code time} is too old
  */
-public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long time, long latest,
-                      List<List<byte[]>> writes, KvReply reply) {
+public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long written, long time,
+                      long latest, List<List<byte[]>> writes, KvReply reply) {
     /** The reply to effects that no longer hold. They have not used their sequence number. */
     public static final KvReply.Failure OUTDATED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
-        "other writes kept changing the keys that it reads; not executed");
+        "the keys that the script or command reads kept changing; not executed. Send it again");
     static final long ANY = 0;
 
     /** Tells whether the trial would read the same of this view. */
     boolean holdAt(KvView view) {
         final KvView then = time == ANY ? view : view.at(time); // shows keys that came and expired since
         return (storeRevision == ANY || storeRevision == view.revision()) && (time == ANY || view.now() <= latest)
+            && (written == ANY || written == view.written())
             && read.stream().allMatch(
                 one -> view.revision(one.key()) == one.revision() && then.revision(one.key()) == one.revision());
     }
@@ -61,6 +64,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
             }
         }
         out.number(storeRevision);
+        out.number(written);
         out.number(time);
         out.number(latest);
         out.number(writes.size());
@@ -77,7 +81,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         final SnapshotInput in = new SnapshotInput(
             new SequenceInputStream(Collections.enumeration(pieces.stream().map(ByteArrayInputStream::new).toList())));
         final Effects effects =
-            new Effects(keys(in), keys(in), in.number(), in.number(), in.number(), writes(in), in.reply());
+            new Effects(keys(in), keys(in), in.number(), in.number(), in.number(), in.number(), writes(in), in.reply());
         in.requireEnd();
         return effects;
     }
@@ -93,7 +97,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
     private static List<List<byte[]>> writes(SnapshotInput in) throws IOException {
         final List<List<byte[]>> writes = new ArrayList<>();
         for (int left = in.count("writes", Limits.COMMAND_BYTES); left > 0; left--) {
-            writes.add(in.parts());
+            writes.add(in.parts(bytes -> {}));
         }
         return writes;
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.command.Effort;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
@@ -15,10 +16,16 @@ import io.balsa.raft.spi.GuardedLogger;
 sealed class Execution permits Trial {
     private static final System.Logger LOG = GuardedLogger.of(Execution.class);
     private static final KvReply.Failure TOO_LONG = KvReply.Failure.error("the reply would pass " + Limits.REPLY_BYTES
-        + " bytes, " + Limits.REPLY_VALUES + " values or " + Limits.REPLY_DEPTH + " levels; nothing was changed. Ask "
-        + "for less at a time");
+        + " bytes, " + Limits.REPLY_VALUES + " values or " + Limits.REPLY_DEPTH + " nested arrays; nothing was "
+        + "changed. Ask for less at a time");
+    /** Every member does the work of an entry, at each replay again. These bounds are part of what an entry means. */
+    private static final long MOST_STEPS = 1 << 24;
+    private static final long MOST_STRING_BYTES = 32 << 20;
+    static final KvReply.Failure TOO_COSTLY = KvReply.Failure.error("the commands would search more than " + MOST_STEPS
+        + " elements or rewrite more than " + MOST_STRING_BYTES + " bytes; nothing was changed. Split them");
 
     private final Draft draft;
+    private long steps;
 
     Execution(Draft draft) {
         this.draft = draft;
@@ -47,6 +54,9 @@ sealed class Execution permits Trial {
         final List<KvReply> replies = new ArrayList<>(commands.size());
         long bytes = 0;
         for (final List<byte[]> words : commands) {
+            if (isExhausted()) {
+                return takeBack(start, TOO_COSTLY);
+            }
             final KvReply reply = call(words);
             bytes += Long.BYTES + reply.keptBytes();
             if (bytes > Limits.REPLY_BYTES || !fits(reply, 1)) {
@@ -78,7 +88,19 @@ sealed class Execution permits Trial {
             throw new IllegalStateException("the log holds a form of the command " + name.replaceAll("[^!-~]", "?")
                 + " which this version does not know; upgrade this node");
         }
-        return execute(spec, words.subList(1, words.size()));
+        final long seen = draft.elementsSeen();
+        final KvReply reply = execute(spec, words.subList(1, words.size()));
+        final Effort effort = Effort.of(spec);
+        steps += effort == Effort.SEARCHES ? draft.elementsSeen() - seen : 0;
+        if (effort != Effort.LOOKS_UP && reply instanceof KvReply.Failure why && why.code() == KvReply.Code.ERR) {
+            steps += Limits.REPLY_VALUES; // it may have built most of a reply that was too long
+        }
+        return reply;
+    }
+
+    /** Tells whether the commands so far have used up what one entry may cost. */
+    final boolean isExhausted() {
+        return steps > MOST_STEPS || draft.stringBytes() > MOST_STRING_BYTES;
     }
 
     private KvReply unmet(byte[] key, byte[] expected) {

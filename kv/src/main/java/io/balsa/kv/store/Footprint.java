@@ -2,13 +2,17 @@ package io.balsa.kv.store;
 
 import java.util.List;
 
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
 
 /** Estimates the memory that a command needs, before it is executed. */
 public final class Footprint {
     /** What an argument may take beside its bytes as a key or as an element of a collection, generously. */
     private static final int ELEMENT_BYTES = 256;
+    private static final int FLOAT_BYTES = 5 << 10;
     /** Up to this size a value stands for the reply about it; the reply about a larger one is measured. */
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -28,7 +32,7 @@ public final class Footprint {
                 final Item item = view.item(word);
                 bytes += item == null ? 0 : item.value().heapBytes();
             }
-            return bytes <= SMALL_BYTES ? bytes : view.read(command).keptBytes();
+            return bytes <= SMALL_BYTES && !command.name().equals("KEYS") ? bytes : view.read(command).keptBytes();
         }
         return bytes;
     }
@@ -57,9 +61,21 @@ public final class Footprint {
                 }
                 yield sum;
             }
-            case CALL, TRANSACTION, EFFECTS -> command.needs(Needs.MEMORY)
-                ? arguments.stream().mapToLong(word -> ELEMENT_BYTES + HeapCost.HERE.array(word.length)).sum() : 0;
+            case CALL, TRANSACTION, EFFECTS -> command.needs(Needs.MEMORY) && !renewsLease(view, command)
+                ? arguments.stream().mapToLong(Footprint::growthBy).sum() : 0;
         });
+    }
+
+    /** Only a key's first expiry takes memory, so a full store goes on renewing leases. */
+    private static boolean renewsLease(KvView view, Command command) {
+        return (command.name().contains("EXPIRE") || command.name().equals("GETEX"))
+            && view.item(command.arguments().get(1)) instanceof Item item && item.expiresAt() != Keyspace.NEVER;
+    }
+
+    /** A key that expires is counted twice, and the sum of two short floats may have thousands of digits. */
+    private static long growthBy(byte[] word) {
+        return ELEMENT_BYTES + HeapCost.HERE.array(word.length) + Math.min(word.length, Limits.KEY_BYTES)
+            + (CommandTable.name(word).endsWith("INCRBYFLOAT") ? FLOAT_BYTES : 0);
     }
 
     private static long growth(KvView view, byte[] key, int valueLength) {

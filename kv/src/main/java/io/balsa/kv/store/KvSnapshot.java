@@ -40,7 +40,7 @@ import io.balsa.raft.spi.StateMachine;
  * That is format 1. Once the users were changed it is format 2, which has the users ({@link UsersFormat}) before the
  * sessions, and in each session its owner after the client. Once the store knows the time it is format 3:
  * <pre>
- *   "BKV"  3  time  revision  horizon  removals  (keyDigest  revision) ...  then as above from "format" on, with
+ *   "BKV"  3  time  revision  written  horizon  removals  (keyDigest  revision) ...  format  and so on, with
  *
  *   pair:     bytes  type  revision  expiry  parts  bytes ...      expiry 0: none; parts: see Value
  * </pre>
@@ -71,6 +71,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
             out.number(FORMAT_WITH_TIME);
             out.number(view.now());
             out.number(view.revision());
+            out.number(view.written());
             removals.writeTo(out);
         }
         if (users.isInitial()) {
@@ -155,7 +156,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         if (format != FORMAT_WITH_TIME) {
             return new Head(KvView.EMPTY, new Removals(), readUsers(in, format));
         }
-        final KvView empty = KvView.EMPTY.at(in.number()).cleared(in.number());
+        final KvView empty = KvView.EMPTY.at(in.number()).cleared(in.number()).writtenAt(in.number());
         if (empty.now() <= 0) {
             throw in.damaged("its time is " + empty.now());
         }

@@ -46,6 +46,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     private final AtomicLong stateBytes = new AtomicLong();
     private final List<StoreListener> listeners = new CopyOnWriteArrayList<>();
     Sessions sessions;
+    private int entryBytes;
     private Removals removals = new Removals();
     private volatile KvView view = KvView.EMPTY;
     private volatile Users users = Users.INITIAL;
@@ -96,6 +97,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     @Override
     public KvReply apply(long index, long term, DirectBuffer command, int offset, int length) {
         check.requireWhole(index, command, offset, length);
+        entryBytes = length;
         final KvReply reply = execute(index, command, offset, Caller.ANONYMOUS);
         count();
         return reply;
@@ -188,7 +190,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     /** Users and time count from the entries on that bring them, so a state of level 1 has the hash it always had. */
     static long stateHash(KvView view, Removals removals, long sessions, Users users) {
         final long pairs = !view.knowsTime() ? view.digest()
-            : Digest.of(Digest.of(view.digest(), removals.digest()), Digest.of(view.now(), view.revision()));
+            : Digest.of(Digest.of(view.digest(), removals.digest()),
+                Digest.of(view.now(), Digest.of(view.revision(), view.written())));
         final long data = Digest.of(pairs, sessions);
         final long digest = users.isInitial() ? data : Digest.of(data, users.digest());
         return digest == NO_HASH ? 1 : digest;
@@ -309,7 +312,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         view = after;
         final SnapshotUnderWay written = snapshot.get();
         if (written != null) {
-            written.keeps(before, events);
+            written.keeps(before, events, entryBytes);
         }
         for (final Draft.Event event : events) {
             switch (event) {

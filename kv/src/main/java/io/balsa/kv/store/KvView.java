@@ -24,12 +24,13 @@ import org.pcollections.TreePSet;
  * @param heapBytes what the keys take on this JVM's heap
  * @param now       the cluster time; 0 until the store is told one, which is at level 2
  * @param revision  of the last change of any key
+ * @param written   the revision of the last change by a command, and not by an expiry
  */
 public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long digest, long heapBytes, long now,
-                     long revision) {
+                     long revision, long written) {
     static final KvView EMPTY = new KvView(TreePMap.empty(Arrays::compareUnsigned),
         TreePSet.empty(Comparator.comparingLong(Expiry::at).thenComparing(Expiry::key, Arrays::compareUnsigned)),
-        0, 0, 0, Item.FIRST_REVISION);
+        0, 0, 0, Item.FIRST_REVISION, Item.FIRST_REVISION);
     /** Stands where a state was given up for another that is not whole yet: nothing may be read from it. */
     static final KvView REPLACED = EMPTY.at(0);
 
@@ -109,7 +110,11 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
 
     /** Returns the same keys at another time. */
     KvView at(long millis) {
-        return new KvView(map, expiries, digest, heapBytes, millis, revision);
+        return new KvView(map, expiries, digest, heapBytes, millis, revision, written);
+    }
+
+    KvView writtenAt(long newWritten) {
+        return new KvView(map, expiries, digest, heapBytes, now, revision, newWritten);
     }
 
     /** Returns the view in which a key has {@code item} in place of {@code old}; either may be null. */
@@ -124,7 +129,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return new KvView(item == null ? map.minus(key) : map.plus(key, item), due,
             digest - (old == null ? 0 : old.digest(key)) + (item == null ? 0 : item.digest(key)),
             heapBytes - (old == null ? 0 : old.heapBytes(key)) + (item == null ? 0 : item.heapBytes(key)),
-            now, newRevision);
+            now, newRevision, newRevision);
     }
 
     KvView with(byte[] key, byte[] value) {
@@ -136,7 +141,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
     }
 
     KvView cleared(long newRevision) {
-        return new KvView(EMPTY.map, EMPTY.expiries, 0, 0, now, newRevision);
+        return new KvView(EMPTY.map, EMPTY.expiries, 0, 0, now, newRevision, newRevision);
     }
 
     /** Whether this stands for a state that is not whole yet, and answers nothing. */

@@ -8,6 +8,7 @@ import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandSpec.Trait;
 import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.command.Effort;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 
@@ -21,6 +22,8 @@ public final class Needs {
     public static final long TIME = 8;
     /** A {@link Trial} at the leader. */
     public static final long TRIAL = 16;
+    /** Work or a reply that may grow with the state. */
+    public static final long EFFORT = 32;
 
     /** Runs a command only while a key has a revision; both follow this name. */
     static final String IF = "BALSA.IF";
@@ -74,7 +77,8 @@ public final class Needs {
         }
         spec.keys(words.subList(1, words.size())).forEach(Needs::checkKey);
         return (spec.has(Trait.WRITES) ? WRITE_RIGHT : READ_RIGHT) | (spec.has(Trait.GROWS) ? MEMORY : 0)
-            | (spec.has(Trait.SHOWS_TIME) ? TIME : 0) | (spec.has(Trait.AMPLIFIES) ? TRIAL : 0);
+            | (spec.has(Trait.SHOWS_TIME) ? TIME : 0) | (spec.has(Trait.AMPLIFIES) ? TRIAL : 0)
+            | (Effort.of(spec) == Effort.LOOKS_UP ? 0 : EFFORT);
     }
 
     /** Refuses a key that is too long, with TOOLARGE. */

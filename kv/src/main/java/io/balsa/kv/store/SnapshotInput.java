@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.LongConsumer;
 
+import io.balsa.kv.data.HeapCost;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 
@@ -70,11 +72,14 @@ final class SnapshotInput {
         return raw(count("bytes in a row", Limits.COMMAND_BYTES));
     }
 
-    /** Reads a count, which is at least 1, and that many strings of bytes. */
-    List<byte[]> parts() throws IOException {
+    /** Reads a count, which is at least 1, and that many strings; tells {@code onGrowth} what they take so far. */
+    List<byte[]> parts(LongConsumer onGrowth) throws IOException {
+        long taken = 0;
         final List<byte[]> parts = new ArrayList<>(1);
         for (int left = count("parts", Integer.MAX_VALUE); left > 0; left--) {
             parts.add(bytes());
+            taken += HeapCost.HERE.array(parts.getLast().length);
+            onGrowth.accept(taken);
         }
         if (parts.isEmpty()) {
             throw damaged("a value has no parts");

@@ -7,6 +7,7 @@ import java.util.AbstractSet;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -46,7 +47,7 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
     KvView read() throws IOException {
         try {
             final TreePMap<byte[], Item> map = TreePMap.fromSortedMap(this);
-            return new KvView(map, expiries, digest, heapBytes, empty.now(), empty.revision());
+            return new KvView(map, expiries, digest, heapBytes, empty.now(), empty.revision(), empty.written());
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -57,7 +58,7 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         while (read < size) {
             readNext();
         }
-        return new KvView(empty.map(), expiries, digest, heapBytes, empty.now(), empty.revision());
+        return new KvView(empty.map(), expiries, digest, heapBytes, empty.now(), empty.revision(), empty.written());
     }
 
     @Override
@@ -101,7 +102,8 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         for (final ValueType type : ValueType.values()) {
             if (type.id() == id) {
                 try {
-                    return Item.of(Value.of(type, in.parts()), revision, expiry == 0 ? Keyspace.NEVER : expiry);
+                    final List<byte[]> parts = in.parts(bytes -> onGrowth.accept(heapBytes + bytes));
+                    return Item.of(Value.of(type, parts), revision, expiry == 0 ? Keyspace.NEVER : expiry);
                 } catch (IllegalArgumentException e) {
                     throw in.damaged(e.getMessage());
                 }

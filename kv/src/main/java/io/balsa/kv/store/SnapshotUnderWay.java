@@ -20,6 +20,8 @@ import io.balsa.raft.spi.StorageException;
 final class SnapshotUnderWay implements StateMachine.View {
     /** A smaller collection counts as a whole at its first change. */
     private static final int MANY_PARTS = 64;
+    /** What overwritten elements may take for each byte of the command that overwrites them. */
+    private static final int HEAP_PER_BYTE = 4;
 
     /** By the digest of its key, an estimate of the bytes that a large collection still shares with the state. */
     private final Map<Long, Long> stillShared = new HashMap<>();
@@ -46,8 +48,8 @@ final class SnapshotUnderWay implements StateMachine.View {
         }
     }
 
-    /** Counts what an entry has replaced of the view {@code before}. The applying thread. */
-    void keeps(KvView before, List<Draft.Event> events) {
+    /** Counts what an entry of this length has replaced of the view {@code before}. The applying thread. */
+    void keeps(KvView before, List<Draft.Event> events, int entryBytes) {
         final KvSnapshot written = state;
         if (written == null) {
             return;
@@ -58,14 +60,15 @@ final class SnapshotUnderWay implements StateMachine.View {
                 keptPairBytes = frozen.heapBytes();
             } else if (event instanceof Draft.Replaced replaced && before.map().containsKey(replaced.key())) {
                 keptNodes = Math.min(frozen.map().size(), keptNodes + depth(frozen.map().size()));
-                keptPairBytes += keptOf(frozen.map().get(replaced.key()), before.map().get(replaced.key()), replaced);
+                keptPairBytes += keptOf(frozen.map().get(replaced.key()), before.map().get(replaced.key()), replaced,
+                    entryBytes / events.size());
             }
         }
         keptBytes.lazySet(Math.min(frozen.heapBytes(), keptPairBytes + keptNodes * HeapCost.HERE.nodeBytes()));
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal item of the present state is another one
-    private long keptOf(Item frozen, Item old, Draft.Replaced replaced) {
+    private long keptOf(Item frozen, Item old, Draft.Replaced replaced, long argumentBytes) {
         if (frozen == null) {
             return 0;
         }
@@ -76,7 +79,7 @@ final class SnapshotUnderWay implements StateMachine.View {
         }
         final long shared = stillShared.getOrDefault(Digest.of(replaced.key()), whole);
         final long kept = replaced.change() != Draft.Change.EDITED ? shared : Math.min(shared,
-            Math.max(replaced.freedBytes(), 2 * whole / parts) + depth(parts) * HeapCost.HERE.nodeBytes());
+            replaced.freedBytes() + HEAP_PER_BYTE * argumentBytes + depth(parts) * HeapCost.HERE.nodeBytes());
         stillShared.put(Digest.of(replaced.key()), shared - kept);
         return kept;
     }

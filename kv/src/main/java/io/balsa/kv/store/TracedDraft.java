@@ -14,6 +14,7 @@ final class TracedDraft extends Draft {
     private final SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     private long keyBytes;
     private boolean readAll;
+    private boolean listedKeys;
     private boolean readTime;
 
     TracedDraft(KvView base, long seed) {
@@ -26,9 +27,13 @@ final class TracedDraft extends Draft {
         return readAll ? List.of() : keys.stream().map(key -> new KeyRevision(key, base.revision(key))).toList();
     }
 
-    /** Tells whether any key may have mattered. */
+    /** Tells whether more keys were read than {@link #read} can name. */
     boolean hasReadAll() {
         return readAll;
+    }
+
+    boolean hasListedKeys() {
+        return listedKeys;
     }
 
     boolean hasReadTime() {
@@ -46,13 +51,13 @@ final class TracedDraft extends Draft {
 
     @Override
     public int size() {
-        readAll = true;
+        listedKeys = true;
         return super.size();
     }
 
     @Override
     public Iterable<byte[]> keysFrom(byte[] first) {
-        readAll = true;
+        listedKeys = true;
         return super.keysFrom(first);
     }
 

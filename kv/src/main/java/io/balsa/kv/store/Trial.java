@@ -18,8 +18,8 @@ import io.balsa.kv.wire.OpCode;
  * runs Lua; so do commands such as COPY, whose need of memory depends on the keys.
  */
 public final class Trial extends Execution {
-    private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply of a script must "
-        + "fit one log entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script");
+    private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply must fit one log "
+        + "entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script or transaction");
 
     /**
      * Bounds one trial.
@@ -82,10 +82,12 @@ public final class Trial extends Execution {
         final Command effects = new Effects(
             command.op() == OpCode.TRANSACTION ? Transaction.of(command.arguments()).watched() : List.of(),
             draft.read(), draft.hasReadAll() ? view.revision() : Effects.ANY,
+            draft.hasListedKeys() ? view.written() : Effects.ANY,
             draft.hasReadTime() ? view.now() : Effects.ANY, latest, writes.stream().map(Write::words).toList(), reply)
             .command(rights);
         return effects.fits() ? effects
-            : new Effects(List.of(), List.of(), Effects.ANY, Effects.ANY, 0, List.of(), TOO_MUCH).command(rights);
+            : new Effects(List.of(), List.of(), Effects.ANY, Effects.ANY, Effects.ANY, 0, List.of(), TOO_MUCH)
+                .command(rights);
     }
 
     /** Returns the most bytes that the state had grown by during the trial. */
@@ -98,8 +100,11 @@ public final class Trial extends Execution {
         if (bounds.isLate.getAsBoolean()) {
             throw new CommandException("the script or transaction has run for too long; nothing was changed");
         }
+        if (isExhausted()) {
+            throw new CommandException(TOO_COSTLY);
+        }
         if (Needs.isOfScripts(name)) {
-            return scripts.apply(words, called -> callFromScript(called, name.endsWith("_RO")));
+            return callScript(name, words);
         }
         final int eventsBefore = draft.events().size();
         final KvReply reply = super.call(name, words);
@@ -109,6 +114,17 @@ public final class Trial extends Execution {
         }
         if (draft.events().size() > eventsBefore) {
             note(new Write(words, eventsBefore));
+        }
+        return reply;
+    }
+
+    /** A missing script undoes its transaction: the client has loaded it, and cannot know that the leader changed. */
+    private KvReply callScript(String name, List<byte[]> words) {
+        final int writesBefore = writes.size();
+        final KvReply reply = scripts.apply(words, called -> callFromScript(called, name.endsWith("_RO")));
+        if (reply instanceof KvReply.Failure why && why.line().startsWith("NOSCRIPT ")
+            && writes.size() == writesBefore) {
+            throw new CommandException(why);
         }
         return reply;
     }

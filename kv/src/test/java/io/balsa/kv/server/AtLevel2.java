@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 abstract class AtLevel2 {
     static final long START = 1_800_000_000_000L;
-    static final HeapShare SHARE = new HeapShare(32 << 20, 64 << 20);
+    static final HeapShare SHARE = new HeapShare(24 << 20, 64 << 20);
 
     final FakeCluster cluster = new FakeCluster(Sessions.Bounds.DEFAULT, List.of(SHARE, SHARE));
     final FakeNodes nodes = new FakeNodes(cluster, Duration.ofSeconds(15));

@@ -45,6 +45,16 @@ final class BlockingPopTest extends AtLevel2 {
     }
 
     @Test
+    void aWaiterForAnotherTypeIsPassed() throws IOException {
+        try (RespSocket second = nodes.client(1)) {
+            block(follower, "BZPOPMIN jobs 0");
+            block(second, "BLPOP jobs 10");
+            say(leader, "RPUSH jobs a");
+            assertEquals(List.of("jobs", "a"), second.read());
+        }
+    }
+
+    @Test
     void nothingIsPoppedForAClientThatHasLeft() throws IOException {
         block(follower, "BZPOPMIN jobs 0");
         follower.close();

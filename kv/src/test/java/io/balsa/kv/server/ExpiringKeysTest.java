@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.balsa.kv.command.RandomWords;
+import io.balsa.kv.store.Command;
 import io.balsa.kv.store.KvSnapshot;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Sessions;
@@ -59,6 +62,15 @@ final class ExpiringKeysTest extends AtLevel2 {
         restored.onTime(cluster.applied(), START + 5);
         assertEquals(machine.stateHash(), restored.stateHash());
         assertEquals(START + 9, restored.wakeAt());
+    }
+
+    @Test
+    void aFullStoreRenewsLeasesAndGrantsNoNewOne() throws IOException {
+        say(leader, "SET lease v PX 100; SET plain v");
+        final GrowthGate full = new GrowthGate(machine);
+        full.followersLimit(0);
+        assertEquals(0, full.admit(Command.call(RandomWords.bytes(List.of("PEXPIRE", "lease", "9")))));
+        assertEquals(GrowthGate.REFUSED, full.admit(Command.call(RandomWords.bytes(List.of("PEXPIRE", "plain", "9")))));
     }
 
     @Test

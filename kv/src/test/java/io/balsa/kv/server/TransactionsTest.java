@@ -73,9 +73,27 @@ final class TransactionsTest extends AtLevel2 {
         assertEquals("[+OK]", say(follower, "WATCH w; MULTI; SET a 1; EXEC"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {Limits.KEY_BYTES + 1, Limits.VALUE_BYTES + 1})
+    void aWatchThatWasRefusedCancels(int keyBytes) throws IOException {
+        assertEquals("absent", say(follower, "WATCH a " + "k".repeat(keyBytes) + "; MULTI; SET a 1; EXEC"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"APPEND text x", "LPOS list v", "SRANDMEMBER set -999999"})
+    void theWorkOfOneEntryIsBounded(String costly) throws IOException {
+        say(leader, "SETRANGE text 999999 v; SADD set v; RPUSH list" + " v".repeat(20_000));
+        assertBegins("-EXECABORT Transaction discarded because of: the commands would search",
+            say(follower, "MULTI; SET a 1; " + (costly + "; ").repeat(1_000) + "EXEC"));
+        assertEquals("0", say(follower, "EXISTS a"));
+    }
+
     @Test
-    void aWatchThatWasRefusedCancels() throws IOException {
-        assertBegins("-EXECABORT", say(follower, "WATCH a " + "k".repeat(70_000) + "; MULTI; SET a 1; EXEC"));
+    void longReadsStayOutOfTheLogAndBeforeTheWriteBehindThem() throws IOException {
+        final long before = cluster.applied();
+        leader.add("HGETALL", "h").add("HGETALL", "h").add("HSET", "h", "f", "v").add("HGETALL", "h").send();
+        assertEquals("[[], [], 1, [f, v]]", leader.read(4).toString());
+        assertEquals(before + 1, cluster.applied());
     }
 
     @ParameterizedTest

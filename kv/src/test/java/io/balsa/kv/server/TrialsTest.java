@@ -72,6 +72,22 @@ final class TrialsTest extends AtLevel2 {
     }
 
     @Test
+    void theExpiryOfAnotherKeyOutdatesNoList() throws IOException {
+        say(leader, "SET session v PX 9; SET cache:1 v");
+        final int before = cluster.offered.get();
+        assertEquals(1L, evalBehindTime("return redis.call('del', unpack(redis.call('keys', 'cache:*')))"));
+        assertEquals(before + 1, cluster.offered.get());
+    }
+
+    @Test
+    void aScriptLostWithItsLeaderLeavesNoHalfTransaction() throws IOException {
+        final Object sha = follower.ask("SCRIPT", "LOAD", ADD);
+        cluster.lead(1);
+        assertBegins("-NOSCRIPT", say(follower, "MULTI; SET a 1; EVALSHA " + sha + " 1 k; EXEC"));
+        assertEquals("0", say(follower, "DBSIZE"));
+    }
+
+    @Test
     void aScriptReadsThePresentTime() throws Exception {
         say(leader, "SET k v PX 9000");
         assertEquals(4_000L, evalBehindTime("return redis.call('pttl', 'k')"));
