@@ -11,7 +11,10 @@ import io.balsa.monitor.MonitorServer;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.GuardedLogger;
 
-/** Runs a node's HTTP port, if it has one, with the TLS files and the users of its RESP port. */
+/**
+ * Runs a node's HTTP port, if it has one, with the TLS files and the users of its RESP port. Avoids method references
+ * to the server: they would load it on a runtime without {@code jdk.httpserver} as well.
+ */
 final class NodeHttp implements AutoCloseable {
     private final Optional<MonitorServer> server;
     private volatile Optional<Monitor> monitor = Optional.empty();
@@ -20,7 +23,7 @@ final class NodeHttp implements AutoCloseable {
     NodeHttp(KvNode.Options options, Protection protection) {
         server = options.http().map(settings -> protection.tls().isEmpty() ? MonitorServer.open(settings)
             : MonitorServer.open(settings, () -> engine(protection)));
-        if (protection.tls().isEmpty() && server.filter(MonitorServer::isExposed).isPresent()) {
+        if (protection.tls().isEmpty() && server.filter(http -> http.isExposed()).isPresent()) {
             GuardedLogger.of(KvNode.class).log(System.Logger.Level.WARNING, "HTTP is served beyond loopback without "
                 + "TLS: metrics and passwords cross the network in the clear. Give --tls-cert and --tls-key");
         }
@@ -42,12 +45,12 @@ final class NodeHttp implements AutoCloseable {
     }
 
     Optional<String> url() {
-        return server.map(MonitorServer::url);
+        return server.map(http -> http.url());
     }
 
     @Override
     public void close() {
         monitor.ifPresent(Monitor::close);
-        server.ifPresent(MonitorServer::close);
+        server.ifPresent(http -> http.close());
     }
 }

@@ -55,6 +55,7 @@ final class CoordinatorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        // Lambdas, since a method reference would load the class on a runtime without jdk.httpserver as well.
         final Optional<MonitorServer> server = http.settings().map(settings -> MonitorServer.open(settings));
         try {
             return run(server);
