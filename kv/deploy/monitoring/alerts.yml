@@ -7,7 +7,7 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.peer }} of {{ $labels.job }} does not answer its leader. Start or replace it."
+          summary: "Node {{ $labels.peer }} of {{ $labels.job }} does not answer its leader. Read its log, then start or replace it."
       - alert: BalsaInsufficientMembers
         expr: >-
           sum by (job) (raft_live * (1 - raft_is_learner)) <= max by (job) (raft_voters) / 2

@@ -32,7 +32,7 @@ final class Diagnosis {
         if (meanMs(forces) >= SLOW_MS) {
             troubles.add("slow disk: a force takes " + meanMs(forces) + " ms");
         } else if (forces.count() == 0 && status.durableIndex() < Math.min(before.lastIndex(), status.lastIndex())) {
-            troubles.add("slow disk: no force has finished for a second");
+            troubles.add("slow disk: a force has not returned");
         }
         if (status.appliedIndex() < before.commitIndex()) {
             troubles.add("state machine is behind: applying entry " + (status.appliedIndex() + 1) + " of "

@@ -1,5 +1,6 @@
 package io.balsa.monitor;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -38,13 +39,13 @@ final class History {
     // Kept apart, so that frequent snapshots do not push the elections out.
     private final Deque<Leader> leaders = new ArrayDeque<>();
     private final Deque<Note> notes = new ArrayDeque<>();
-    private boolean diverged;
+    private Instant divergedAt = Instant.MIN;
 
     synchronized void add(Sample sample) {
         final RaftMetrics now = sample.now();
         final RaftMetrics before = sample.before();
         final double seconds = (now.clockNs() - before.clockNs()) / 1e9;
-        if (seconds <= 0) {
+        if (seconds < 0.1) { // too short for a rate: the first reading, or a loop that does not answer
             return;
         }
         final Map<String, List<Long>> stages = new HashMap<>();
@@ -63,7 +64,9 @@ final class History {
     }
 
     synchronized void onEvent(RaftEvent event, Instant at) {
-        diverged |= event instanceof RaftEvent.Diverged;
+        if (event instanceof RaftEvent.Diverged) {
+            divergedAt = at;
+        }
         if (event instanceof RaftEvent.LeaderChanged change) {
             keep(leaders, MOST_EVENTS,
                 new Leader(at.toEpochMilli(), change.term(), change.leaderId(), change.leaderless().toMillis()));
@@ -91,7 +94,8 @@ final class History {
         return List.copyOf(notes);
     }
 
-    synchronized boolean hasDiverged() {
-        return diverged;
+    /** Stays true for five minutes: long enough for a scrape, though the majority may decide within milliseconds. */
+    synchronized boolean sawDivergence(Instant now) {
+        return divergedAt.isAfter(now.minus(Duration.ofMinutes(5)));
     }
 }

@@ -146,7 +146,7 @@ public final class Monitor implements AutoCloseable {
 
     /** Gives the metrics of the node and of the service to a sink. */
     public void collect(MetricSink sink) {
-        new RaftSeries(sample.now(), sink).write(health(), history.hasDiverged(), disk);
+        new RaftSeries(sample.now(), sink).write(health(), history.sawDivergence(sample.at()), disk);
         sources.forEach(source -> source.accept(sink));
     }
 

@@ -17,7 +17,7 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         sink.gauge("raft_node_id", "The id of this node, as in the label peer.", status.nodeId());
         sink.flag("raft_live", "Whether the node runs.", health.live());
         sink.flag("raft_ready", "Whether the node has a leader and has caught up.", health.ready());
-        sink.flag("raft_state_diverged", "Whether state hashes of the members differ.",
+        sink.flag("raft_state_diverged", "Whether the node saw state hashes differ in the last five minutes.",
             diverged || status.stateCheck().mismatch().isPresent());
         sink.counter("raft_frames_dropped_total", "Messages that were stale or malformed.", status.framesDropped());
         sink.counter("raft_send_failures_total", "Messages that the transport did not take.", status.sendsRefused());

@@ -2,12 +2,15 @@ package io.balsa.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
@@ -57,6 +60,15 @@ class JudgementsTest {
         assertEquals(Health.READY, check.judge(last, SECOND));
         assertEquals(Health.notReady("the Raft loop does not answer"), check.judge(last, 10 * SECOND));
         assertFalse(check.judge(last, 31 * SECOND).live());
+    }
+
+    @Test
+    void aDivergenceIsReportedForFiveMinutes() {
+        final History history = new History();
+        assertFalse(history.sawDivergence(Instant.EPOCH));
+        history.onEvent(new RaftEvent.Diverged(0, 1_024, 1, 2), Instant.EPOCH);
+        assertTrue(history.sawDivergence(Instant.ofEpochSecond(299)));
+        assertFalse(history.sawDivergence(Instant.ofEpochSecond(300)));
     }
 
     @ParameterizedTest

@@ -78,7 +78,10 @@ class PageTest {
         signIn("señal");
         await("#detail", "All 3 members are in step");
         await("#node-2", "iB free");
-        await("#stage-follower_force", "\\d .?s");
+        Watched.await(() -> { // stages forget a command after some seconds
+            nodes.forEach(each -> each.node().propose(new byte[1], Watched.PATIENCE));
+            return browser.text("#stage-follower_force").endsWith("s");
+        });
         browser.click("#stage-commit");
         await("#stage", "to a majority");
 

@@ -4,8 +4,18 @@ import {clock, element, fill} from './format.js';
 const HEIGHT = 140;
 const color = (name, alpha = '') => () => getComputedStyle(document.body).getPropertyValue(name).trim() + alpha;
 
+export const LINEAR = {range: (_, min, max) => [0, Math.max(4, 1.1 * max)]};
+/** Shows nanoseconds by decades, so that one stall does not flatten the rest. */
+export const DECADES = {
+  distr: 3,
+  range: (_, min, max) => max > 0 ? [Math.floor(Math.log10(min)), Math.floor(Math.log10(max)) + 1].map(n => 10 ** n)
+    : [1e5, 1e7],
+};
+const powersOfTen = (self, axis, min, max) =>
+  Array.from({length: Math.round(Math.log10(max / min)) + 1}, (_, n) => min * 10 ** n);
+
 /** Returns the function that shows new data: [seconds, first series, second series]. */
-export function chart(parent, labels, formatFigure, formatTick) {
+export function chart(parent, labels, formatFigure, formatTick, scale) {
   const figures = parent.appendChild(element('div.figures'));
   const showFigures = ({data, cursor}) => fill(figures, labels.map((label, i) =>
     element('span', {}, element('b', {}, formatFigure(data[i + 1].at(cursor.idx ?? -1))), label)));
@@ -25,7 +35,7 @@ export function chart(parent, labels, formatFigure, formatTick) {
     padding: [8, 2, 0, 0],
     legend: {show: false},
     cursor: {y: false, drag: {x: false}, sync: {key: 'time'}},
-    scales: {y: {range: (_, min, max) => [0, Math.max(4, 1.1 * max)]}},
+    scales: {y: scale},
     series: [{}, {...line('--good'), fill: color('--good', '1a')}, line('--second')],
     axes: [
       {
@@ -33,7 +43,10 @@ export function chart(parent, labels, formatFigure, formatTick) {
         values: (self, ticks) => ticks.map(tick => // a label at the right edge would be cut off
           self.valToPos(self.scales.x.max, 'x') - self.valToPos(tick, 'x') < 24 ? '' : clock(1000 * tick).slice(-8)),
       },
-      {...axis, size: 48, space: 26, values: (_, ticks) => ticks.map(tick => formatTick(tick))},
+      {
+        ...axis, size: 48, space: 26, values: (_, ticks) => ticks.map(tick => formatTick(tick)),
+        ...scale === DECADES && {splits: powersOfTen, filter: (_, ticks) => ticks},
+      },
     ],
     hooks: {setCursor: [showFigures], setData: [showFigures]},
   }, [[], [], []], parent);

@@ -10,6 +10,7 @@ class Source {
   answers = false;
   refusal = null;
   points = [];
+  settled = false;
   #asking = false;
 
   constructor(url) {
@@ -38,6 +39,7 @@ class Source {
       this.refusal = null;
     } finally {
       this.#asking = false;
+      this.settled = true;
     }
   }
 }
@@ -51,14 +53,13 @@ export class Cluster {
     this.#login = {authorization};
   }
 
-  /** Asks all members, and calls back after each answer. */
-  ask(onAnswer) {
+  /** Asks all members, and those that they name. */
+  ask() {
     const ask = async source => {
       await source.ask(this.#login, source === this.home ? null : this.home.state.cluster);
-      this.#discover().forEach(ask);
-      onAnswer();
+      await Promise.all(this.#discover().map(ask));
     };
-    this.#sources().forEach(ask);
+    return Promise.all(this.#sources().map(ask));
   }
 
   /** Follows the list of members, and returns the sources that are new. */

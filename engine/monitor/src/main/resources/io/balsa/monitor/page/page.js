@@ -1,5 +1,5 @@
 // Shows the cluster, once a second.
-import {chart} from './charts.js';
+import {DECADES, LINEAR, chart} from './charts.js';
 import {Cluster} from './cluster.js';
 import {UNKNOWN, age, bytes, clock, compact, count, element, fill, nanos} from './format.js';
 
@@ -21,8 +21,8 @@ const logLine = (atMs, ...rest) => element('li', {}, element('span.muted', {}, c
 const orElse = (items, text) => items.length ? items : element('li.muted', {}, text);
 
 const cluster = new Cluster();
-const showThroughput = chart($('#throughput'), ['log entries', 'reads'], count, compact);
-const showLatency = chart($('#latency'), ['p50', 'p99'], nanos, nanos);
+const showThroughput = chart($('#throughput'), ['log entries', 'Raft reads'], count, compact, LINEAR);
+const showLatency = chart($('#latency'), ['p50', 'p99'], nanos, nanos, DECADES);
 let chosenStage = 'total';
 
 /** Judges a member by its own answer, if there is one, and by what the best informed member says of it. */
@@ -52,7 +52,7 @@ function showSummary(best, rows) {
   } else if (troubled.length) {
     showVerdict('warn', leads, troubled.map(row => `Node ${row.member.id}: ${row.text}.`).join(' '));
   } else if (best.role !== 'LEADER') {
-    showVerdict('', leads, `As node ${best.id} sees it. This page cannot reach the leader, which knows lag and latency.`);
+    showVerdict('', leads, `As node ${best.id} sees it. The leader’s own page shows all members.`);
   } else {
     showVerdict('good', leads, rows.length > 1 ? `All ${rows.length} members are in step.` : 'It is the only member.');
   }
@@ -80,7 +80,7 @@ function memberRow({member, own, tone, text}, best) {
     number('Snapshot', snapshot?.index || null,
       snapshot?.writing ? 'writing' : snapshot?.atMs && `${age(own.nowMs - snapshot.atMs)} ago`),
     spaceCell('Disk', own?.disk, disk => `${bytes(disk.size - disk.used)} free`),
-    spaceCell('Heap', own?.heap, heap => `${bytes(heap.used)} used`));
+    spaceCell('Heap', own?.heap, heap => bytes(heap.used)));
 }
 
 function showCharts() {
@@ -121,7 +121,7 @@ function showElections(best) {
     element('small', {}, `Node ${id}`),
     element('div.lane', {}, terms.filter(term => term.leader === id).flatMap(term => [
       span('', term.atMs, term.untilMs, `term ${term.term}`),
-      term.nextMs > term.untilMs && span('bad', term.untilMs, term.nextMs, 'no leader')])),
+      term.nextMs > term.untilMs && span('bad', term.untilMs, term.nextMs, 'election')])),
   ]), element('small.ends', {}, element('span', {}, clock(fromMs)), element('span', {}, 'now')));
   fill($('#elections'), orElse(terms.map((term, i) => logLine(term.atMs,
     element('p', {}, `Node ${term.leader} leads term ${term.term}`,
@@ -151,9 +151,9 @@ function show() {
   $('main').classList.toggle('stale', !source);
   if (needsLogin) {
     const wrong = refusal.login != null;
-    showVerdict(wrong ? 'bad' : '', 'Sign in', wrong ? 'Wrong user or password.' : 'Any user of this cluster may look.');
+    showVerdict(wrong ? 'bad' : '', 'Sign in', wrong ? 'Wrong user or password.' : 'Use any user of this cluster.');
   } else if (!source) {
-    showVerdict('bad', 'No member answers', refusal?.text ?? 'These are the last figures. The page keeps trying.');
+    showVerdict('bad', 'No member answers', refusal?.text ?? 'The page keeps trying.');
   } else {
     const best = source.state;
     const rows = best.members.map(member => judge(member, best));
@@ -178,13 +178,17 @@ for (const [name, [, title]] of Object.entries(STAGES)) {
   });
 }
 
-let drawing;
-function poll() {
+/** Shows the answers of one round together, and does not wait long for a member that hangs. */
+async function poll() {
   if (document.hidden) return;
-  cluster.ask(() => { // answers that come together are drawn once
-    clearTimeout(drawing);
-    drawing = setTimeout(show, 50);
-  });
+  await Promise.race([cluster.ask(), new Promise(resolve => setTimeout(resolve, 600))]);
+  if (cluster.home.settled) show();
+}
+
+/** Members take their readings at full seconds. Asking between two gets the same second from all. */
+function pollEachSecond() {
+  setTimeout(pollEachSecond, 1300 - Date.now() % 1000);
+  poll();
 }
 
 $('#login').addEventListener('submit', event => {
@@ -196,5 +200,4 @@ $('#login').addEventListener('submit', event => {
   poll();
 });
 document.addEventListener('visibilitychange', poll);
-setInterval(poll, 1000);
-poll();
+pollEachSecond();
