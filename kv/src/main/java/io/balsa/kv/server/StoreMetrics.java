@@ -11,6 +11,8 @@ record StoreMetrics(RespServer.Shared shared, OpenConnections open) implements C
     public void accept(MetricSink sink) {
         final KvStateMachine machine = shared.machine();
         sink.gauge("kv_keys", "Keys in this node's state.", machine.view().map().size());
+        sink.gauge("kv_keys_expiring", "Keys that have an expiry.", machine.view().expiries().size());
+        sink.gauge("kv_blocked_clients", "Clients that wait in a blocking command.", shared.router().waiters().size());
         sink.gauge("kv_sessions", "Open client sessions.", machine.sessionCount());
         sink.gauge("kv_state_bytes", "Estimated heap of the state.", machine.heapBytes());
         sink.gauge("kv_state_limit_bytes", "Heap that the state may take.", shared.router().gate().limit());
