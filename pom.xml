@@ -22,6 +22,7 @@
     <module>engine/tests</module>
     <module>kv</module>
     <module>mapreduce</module>
+    <module>kv/deploy</module>
     <module>benchmarks</module>
   </modules>
 

@@ -1,0 +1,32 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>distribution</id>
+  <formats><format>tar.gz</format></formats>
+  <files>
+    <file><source>${project.basedir}/../bin/balsa</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
+    <file><source>${project.basedir}/../../mapreduce/bin/mr</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
+    <file><source>${project.basedir}/../../engine/node/bin/jvm.args</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>${project.basedir}/../../engine/node/bin/launcher.sh</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>${project.basedir}/../../mapreduce/licenses/libraries.txt</source><outputDirectory>licenses</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>${project.basedir}/../target/kv-${project.version}-all.jar</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>${project.basedir}/../../mapreduce/target/mapreduce-${project.version}-all.jar</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
+  </files>
+  <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/../..</directory>
+      <outputDirectory/>
+      <includes><include>LICENSE</include><include>*.md</include><include>docs/**</include></includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}</directory>
+      <outputDirectory>share</outputDirectory>
+      <includes>
+        <include>completion/**</include><include>kubernetes/**</include><include>monitoring/**</include><include>systemd/**</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+</assembly>

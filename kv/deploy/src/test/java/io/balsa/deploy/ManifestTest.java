@@ -1,0 +1,35 @@
+package io.balsa.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.kubernetes.client.openapi.models.V1Service;
+import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.kubernetes.client.openapi.models.V1StatefulSetSpec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the Kubernetes example against the schema. */
+final class ManifestTest {
+    @Test
+    void theExampleFitsTheSchemaAndItsPodsHaveNamesBeforeTheyAreReady() throws Exception {
+        final Manifest manifest = Manifest.parse(Manifest.example());
+        final V1StatefulSetSpec set = manifest.first(V1StatefulSet.class).getSpec();
+        final V1Service peers = manifest.first(V1Service.class);
+        assertEquals(set.getServiceName(), peers.getMetadata().getName());
+        assertEquals(set.getTemplate().getMetadata().getLabels(), peers.getSpec().getSelector());
+        assertTrue(peers.getSpec().getPublishNotReadyAddresses());
+        assertEquals("Parallel", set.getPodManagementPolicy());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"readinessProbe | readyProbe | readyProbe",
+        "path: /ready, port: http | path: /ready | port", "replicas: 3 | replicas: three | three"})
+    void anUnknownFieldAMissingOneAndAWrongTypeAreNoticed(String right, String wrong, String named) throws Exception {
+        final String yaml = Manifest.example().replace(right, wrong);
+        final String message = assertThrows(RuntimeException.class, () -> Manifest.parse(yaml)).getMessage();
+        assertTrue(message.contains(named), message);
+    }
+}

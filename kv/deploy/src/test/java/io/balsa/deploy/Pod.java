@@ -1,0 +1,141 @@
+package io.balsa.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1Container;
+import io.kubernetes.client.openapi.models.V1EnvVar;
+import io.kubernetes.client.openapi.models.V1Probe;
+import io.kubernetes.client.openapi.models.V1StatefulSet;
+
+/**
+ * Runs the container of the example as a process, with its command, environment, settings and probes. Each start gets a
+ * new loopback address, which takes the place of 0.0.0.0. Names are looked up in a file only.
+ */
+final class Pod {
+    private final Installation installed;
+    private final V1Container container;
+    private final String settings;
+    private final int index;
+    private final Path dir;
+    private int volumes;
+    private String address;
+    private Process process;
+
+    Pod(Installation installed, Manifest manifest, int index) throws IOException {
+        this.installed = installed;
+        this.container =
+            manifest.first(V1StatefulSet.class).getSpec().getTemplate().getSpec().getContainers().getFirst();
+        this.settings = manifest.first(V1ConfigMap.class).getData().get("node.conf");
+        this.index = index;
+        this.dir = installed.root().resolve("pod" + index);
+        Files.setPosixFilePermissions(Files.copy(installed.root().resolve("etc/balsa/cluster.key"),
+            mount("secret").resolve("cluster.key")), PosixFilePermissions.fromString("r--r-----"));
+    }
+
+    void start() throws IOException {
+        address = "127." + ThreadLocalRandom.current().ints(3, 1, 255).mapToObj(Integer::toString)
+            .collect(Collectors.joining("."));
+        Files.createDirectories(mount("data").resolve("lost+found"));
+        Files.writeString(mount("settings").resolve("node.conf"), relocate(settings).replace("0.0.0.0", address));
+        process = command(container.getCommand()).redirectOutput(dir.resolve("log").toFile()).start();
+    }
+
+    /** Sends SIGTERM, and returns the exit status. */
+    int stop() throws InterruptedException {
+        process.destroy();
+        if (!process.waitFor(60, TimeUnit.SECONDS)) {
+            process.destroyForcibly();
+        }
+        return process.waitFor();
+    }
+
+    void loseVolume() {
+        volumes++;
+    }
+
+    /** Runs {@code balsa} as {@code kubectl exec} would. */
+    String exec(String arguments) throws Exception {
+        return installed.run(0, command(List.of(("/opt/balsa/bin/balsa " + arguments).split(" "))));
+    }
+
+    String hostsLine() {
+        return address + " balsa-" + index + ".balsa-peers balsa-" + index + ".balsa-peers.test.svc";
+    }
+
+    String clientAddress() {
+        return address + ":" + port("resp");
+    }
+
+    String log() throws IOException {
+        return Files.readString(dir.resolve("log"));
+    }
+
+    boolean isLive() {
+        return passes(container.getStartupProbe()) && passes(container.getLivenessProbe());
+    }
+
+    boolean isReady() {
+        return passes(container.getReadinessProbe());
+    }
+
+    private boolean passes(V1Probe probe) {
+        assertTrue(process.isAlive(), "pod " + index + " runs");
+        try {
+            final HttpURLConnection get = (HttpURLConnection) URI.create("http://" + address + ":"
+                + port(probe.getHttpGet().getPort().getStrValue()) + probe.getHttpGet().getPath()).toURL()
+                .openConnection(Proxy.NO_PROXY);
+            get.setReadTimeout(10_000);
+            final int status = get.getResponseCode();
+            get.disconnect();
+            return status == HttpURLConnection.HTTP_OK;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    private int port(String name) {
+        return container.getPorts().stream().filter(port -> port.getName().equals(name)).findFirst().orElseThrow()
+            .getContainerPort();
+    }
+
+    private Path mount(String name) throws IOException {
+        return Files.createDirectories(Path.of(relocate(container.getVolumeMounts().stream()
+            .filter(mount -> mount.getName().equals(name)).findFirst().orElseThrow().getMountPath())));
+    }
+
+    private String relocate(String text) {
+        return text.replace("/etc/balsa", dir + "/etc").replace("/var/lib/balsa", dir + "/volume" + volumes);
+    }
+
+    private ProcessBuilder command(List<String> words) {
+        final ProcessBuilder command = installed.command(words.stream().map(this::relocate).toList());
+        final Map<String, String> environment = command.environment();
+        final Map<String, String> fields = Map.of("metadata.namespace", "test",
+            "metadata.labels['apps.kubernetes.io/pod-index']", Integer.toString(index));
+        for (final V1EnvVar variable : container.getEnv()) {
+            environment.put(variable.getName(), variable.getValue() == null
+                ? fields.get(variable.getValueFrom().getFieldRef().getFieldPath())
+                : Pattern.compile("\\$\\((\\w+)\\)").matcher(relocate(variable.getValue()))
+                    .replaceAll(reference -> environment.get(reference.group(1))));
+        }
+        environment.merge("BALSA_OPTS",
+            " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file=" + installed.root().resolve("hosts"),
+            String::concat);
+        return command;
+    }
+}

@@ -1,0 +1,130 @@
+package io.balsa.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.balsa.aeron.ClusterKey;
+import io.balsa.kv.Credentials;
+import io.balsa.kv.KvClient;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes the pods of the Kubernetes example through their life, from the distribution and on a JRE. */
+@Tag("processes")
+@Timeout(900)
+final class StatefulSetIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final String WAITS = "waits for a member";
+
+    @TempDir
+    private Path root;
+    private final List<Pod> pods = new ArrayList<>();
+
+    @AfterEach
+    void stopPods() throws Exception {
+        for (final Pod pod : pods) {
+            pod.stop();
+            System.out.println(pod.log());
+        }
+    }
+
+    @Test
+    void firstStartHandOverAndLostVolumes() throws Exception {
+        startWithoutNames();
+        found();
+        pods.getFirst().exec("put city Guayaquil --timeout 2m");
+        final Pod former = stopLeader();
+        returnWithEmptyVolume(former);
+        loseTheOtherVolumes(former);
+    }
+
+    private void startWithoutNames() throws Exception {
+        final Installation installed = Installation.unpack(root).withJreOnly();
+        publishNames();
+        for (int index = 0; index < 3; index++) {
+            final Pod pod = new Pod(installed, Manifest.parse(Manifest.example()), index);
+            pod.start();
+            pods.add(pod);
+            await("an empty volume waits", () -> !pod.isReady() && pod.log().contains(WAITS));
+        }
+    }
+
+    /** The third pod finds a cluster before the operator comes to it. */
+    private void found() throws Exception {
+        for (final Pod pod : pods.subList(0, 2)) {
+            pod.exec("init /var/lib/balsa");
+            await("a founder starts without any name", () -> pod.isLive() && pod.log().contains("founding member"));
+            assertFalse(pod.isReady());
+        }
+        publishNames();
+        await("all are ready", () -> pods.stream().allMatch(Pod::isReady));
+        assertTrue(pods.getLast().exec("init /var/lib/balsa").endsWith("is left as it is"));
+        await("the members are in the log", () -> status(pods.getLast()).get("level").getAsInt() > 1);
+    }
+
+    private Pod stopLeader() throws Exception {
+        final int leader = status(pods.getFirst()).get("leader").getAsInt();
+        final Pod pod = pods.get(leader);
+        final int logged = pod.log().length();
+        assertEquals(143, pod.stop());
+        final int next = status(pods.get((leader + 1) % 3)).get("leader").getAsInt();
+        assertTrue(next >= 0 && next != leader, "another node leads by then: " + pod.log().substring(logged));
+        return pod;
+    }
+
+    private void returnWithEmptyVolume(Pod pod) throws Exception {
+        pod.loseVolume();
+        pod.start();
+        await("it is rebuilt", () -> pod.isLive() && pod.log().contains("is being rebuilt"));
+        assertFalse(status(pod).get("voter").getAsBoolean());
+        assertFalse(pod.isReady());
+        publishNames();
+        await("it votes again", () -> pod.isReady() && pod.log().contains("votes now"));
+        assertTrue(pod.exec("get city --reads stale --timeout 2m --cluster " + pod.clientAddress())
+            .contains("Guayaquil"));
+    }
+
+    /** With --bootstrap in the command, the two empty volumes would now elect a leader without the data. */
+    private void loseTheOtherVolumes(Pod survivor) throws Exception {
+        for (final Pod pod : pods) {
+            pod.stop();
+        }
+        for (final Pod pod : pods.stream().filter(one -> one != survivor).toList()) {
+            pod.loseVolume();
+            pod.start();
+            publishNames();
+            await("it founds no second cluster", () -> !pod.isReady() && pod.log().contains(WAITS));
+        }
+    }
+
+    private void publishNames() throws IOException {
+        Files.write(root.resolve("hosts"), pods.stream().map(Pod::hostsLine).toList());
+    }
+
+    private JsonObject status(Pod pod) {
+        return JsonParser.parseString(KvClient.status(pod.clientAddress(), PATIENCE,
+            Credentials.NONE.withClusterKey(ClusterKey.read(root.resolve("etc/balsa/cluster.key"))))).getAsJsonObject();
+    }
+
+    private static void await(String what, Callable<Boolean> condition) throws Exception {
+        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.call()) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, what);
+            Thread.sleep(250);
+        }
+    }
+}
