@@ -278,7 +278,7 @@ class ExactlyOnceTest {
             try {
                 script.accept(store);
             } catch (AssertionError | RuntimeException broken) {
-                // as before
+                return store.lab().transcript() + "\n" + store.lab().page("seed " + seed, broken).publish();
             }
             return store.lab().transcript();
         }
