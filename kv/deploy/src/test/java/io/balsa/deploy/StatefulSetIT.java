@@ -79,10 +79,9 @@ final class StatefulSetIT {
     private Pod stopLeader() throws Exception {
         final int leader = status(pods.getFirst()).get("leader").getAsInt();
         final Pod pod = pods.get(leader);
-        final int logged = pod.log().length();
+        final long term = status(pod).get("term").getAsLong();
         assertEquals(143, pod.stop());
-        final int next = status(pods.get((leader + 1) % 3)).get("leader").getAsInt();
-        assertTrue(next >= 0 && next != leader, "another node leads by then: " + pod.log().substring(logged));
+        assertTrue(pod.log().contains("is follower in term " + (term + 1)), "its successor campaigned before it ended");
         return pod;
     }
 

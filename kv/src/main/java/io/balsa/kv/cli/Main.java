@@ -66,6 +66,7 @@ public final class Main implements Runnable {
     public static void main(String[] args) {
         // What the node itself has to say, such as how far a long recovery is, in one line like everything else.
         System.setProperty("java.util.logging.SimpleFormatter.format", "balsa: %5$s%n");
+        System.getProperties().putIfAbsent("java.util.logging.manager", ShutdownLogging.class.getName());
         // An address may change while a node runs; the JDK would keep an old one for 30 s.
         System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "5");
         Locale.setDefault(Locale.ROOT); // for the messages of libraries as well

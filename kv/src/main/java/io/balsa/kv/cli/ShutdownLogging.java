@@ -1,0 +1,14 @@
+package io.balsa.kv.cli;
+
+import java.util.logging.LogManager;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps the log open after SIGTERM, while a node hands over and closes. Public because the JDK creates it. */
+@NullMarked
+public final class ShutdownLogging extends LogManager {
+    @Override
+    public void reset() {
+        // The JDK calls this in a shutdown hook of its own, to remove all handlers.
+    }
+}
