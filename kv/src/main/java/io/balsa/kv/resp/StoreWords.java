@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
@@ -40,8 +41,10 @@ public final class StoreWords {
     }
 
     /** Tells whether Redis finds this error only when it executes the command, so that a transaction goes on. */
-    public static boolean isOfExecution(KvReply.Failure failure) {
-        return failure.equals(NO_INTEGER) || failure.equals(OVERFLOW);
+    public static boolean isOfExecution(KvReply.Failure failure, List<byte[]> words) {
+        final CommandSpec spec = failure.code() == KvReply.Code.ERR && !words.isEmpty()
+            ? CommandTable.find(words.getFirst()) : null;
+        return spec != null && spec.takes(words.size());
     }
 
     /** Returns the request, or null if it is about something else. Throws a {@link CommandException} if it is wrong. */

@@ -106,7 +106,8 @@ final class OpenTransaction {
             case Request.OfTransaction.Watch watch ->
                 Taken.answered(KvReply.Failure.error("WATCH inside MULTI is not allowed"));
             case Request.Control.QUIT -> new Taken(request, null);
-            case Request.Immediate(KvReply.Failure failure) when !StoreWords.isOfExecution(failure) -> fail(failure);
+            case Request.Immediate(KvReply.Failure failure) when !StoreWords.isOfExecution(failure, words) ->
+                fail(failure);
             case Request.Immediate(KvReply reply) -> queue(words, reply);
             default -> Needs.isKnown(CommandTable.name(words.getFirst())) ? queue(words, null)
                 : fail(KvReply.Failure.error("Command not allowed inside a transaction"));
