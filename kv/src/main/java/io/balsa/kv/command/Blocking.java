@@ -2,6 +2,8 @@ package io.balsa.kv.command;
 
 import java.util.List;
 
+import io.balsa.kv.data.Scores;
+
 /** Tells the node how long a command with {@link CommandSpec.Trait#BLOCKS} waits, and for which keys. */
 public final class Blocking {
     private Blocking() {
@@ -35,13 +37,14 @@ public final class Blocking {
 
     /** Reads seconds. It rounds up, so that a tiny timeout stays a timeout. */
     static long millis(byte[] seconds) {
-        final double millis = Math.ceil(1000 * Words.score(seconds, "timeout is not a float or out of range"));
+        final LongDouble timeout = LongDouble.parse(seconds, "timeout is not a float or out of range");
+        final double millis = Math.ceil(1000 * Scores.nearest(seconds));
         if (millis < 0) {
             throw new CommandException("timeout is negative");
         }
         if (millis >= 0x1p63) {
             throw new CommandException("timeout is out of range");
         }
-        return (long) millis;
+        return Math.max((long) millis, timeout.exact().signum());
     }
 }

@@ -52,7 +52,7 @@ public interface Keyspace {
      */
     long after(long millis);
 
-    /** Returns chance for a command that only reads. A write takes its chance from the digest of a value. */
+    /** Returns chance for a command that only reads. A write takes its chance from a digest and the time. */
     RandomGenerator random();
 
     /** Sends a message to the subscribers of a channel, once the command is committed. */

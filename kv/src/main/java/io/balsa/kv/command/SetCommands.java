@@ -7,6 +7,7 @@ import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.kv.data.Digest;
 import io.balsa.kv.data.Element;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.SetValue;
@@ -42,7 +43,8 @@ final class SetCommands {
         Words.require(arguments.size() <= 2);
         final long count = arguments.size() == 2 ? Words.count(arguments.get(1)) : 1;
         final SetValue set = TypedKeys.set(keys, arguments.get(0));
-        final List<Element> chosen = new Draw(set.digest()).distinct(set.elements(), count);
+        // By the digest alone, a client that puts its member back would get the same one for ever.
+        final List<Element> chosen = new Draw(Digest.of(set.digest(), keys.now())).distinct(set.elements(), count);
         TypedKeys.removeAll(keys, arguments.get(0), set, chosen);
         return arguments.size() == 2 ? Replies.set(chosen)
             : Replies.bulk(chosen.isEmpty() ? null : chosen.getFirst().name());

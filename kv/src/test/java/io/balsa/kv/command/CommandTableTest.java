@@ -100,6 +100,20 @@ class CommandTableTest {
     }
 
     @Test
+    void optionsOfLaterVersionsAreTaken() {
+        fill();
+        assertEquals(KvReply.Many.array(KvReply.Int.ZERO, new KvReply.Real("1")), keys.run("ZRANK z a WITHSCORE"));
+        assertEquals(KvReply.Many.ABSENT, keys.run("ZREVRANK z b WITHSCORE"));
+        assertEquals(keys.run("SSCAN s 0"), keys.run("HSCAN h 0 NOVALUES"));
+    }
+
+    @Test
+    void aSetOfTheSameMembersPopsOthersAtOtherTimes() {
+        keys.run("SADD s a b c");
+        assertEquals(3, IntStream.range(0, 50).mapToObj(millis -> keys.at(millis).run("SPOP s")).distinct().count());
+    }
+
+    @Test
     void aScanNamesOnceWhatStaysWhileOthersComeAndGo() {
         final List<String> staying = IntStream.range(0, 1000).mapToObj(i -> "stays" + i).sorted().toList();
         staying.forEach(name -> keys.run("SADD s " + name));
@@ -136,7 +150,7 @@ class CommandTableTest {
 
     @ParameterizedTest
     @CsvSource({"BLPOP,a b 1.5,1500,a b", "BLMOVE,a b LEFT LEFT 0,0,a", "BRPOPLPUSH,a b 0.0001,1,a",
-        "BZMPOP,2 2 a b MIN COUNT 3,2000,a b"})
+        "BZMPOP,2 2 a b MIN COUNT 3,2000,a b", "BRPOP,a 1e-400,1,a"})
     void blockingCommandsTellTimeoutAndKeys(String name, String line, long millis, String awaited) {
         final List<byte[]> arguments = RandomWords.bytes(List.of(line.split(" ")));
         assertEquals(millis, Blocking.timeoutMillis(CommandTable.find(name), arguments));

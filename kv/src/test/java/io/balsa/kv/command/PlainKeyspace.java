@@ -12,18 +12,26 @@ import java.util.random.RandomGenerator;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Value;
 
-/** Holds keys in a plain map at a time that stands still: the model against which the store is checked. */
+/** Holds keys in a plain map at one moment: the model against which the store is checked. */
 public final class PlainKeyspace implements Keyspace {
     private record Entry(Value value, long expiresAt) {
     }
 
     private TreeMap<byte[], Entry> entries = new TreeMap<>(Arrays::compareUnsigned);
     private final Random random = new Random(1);
+    private long now = 1_800_000_000_123L;
     private int changes;
 
     public PlainKeyspace copy() {
+        return at(now);
+    }
+
+    /** Returns a copy at another time, without the keys that have expired by then. */
+    public PlainKeyspace at(long millis) {
         final PlainKeyspace copy = new PlainKeyspace();
         copy.entries.putAll(entries);
+        copy.entries.values().removeIf(entry -> entry.expiresAt <= millis);
+        copy.now = millis;
         return copy;
     }
 
@@ -47,11 +55,11 @@ public final class PlainKeyspace implements Keyspace {
         return changes;
     }
 
-    /** Returns the keys with their contents, and whether they expire. */
+    /** Returns the keys with their contents and expiries. */
     public List<String> contents() {
         final List<String> contents = new ArrayList<>();
         entries.forEach((key, entry) -> {
-            contents.add(new String(key, ISO_8859_1) + " " + entry.value.type() + " " + (entry.expiresAt != NEVER));
+            contents.add(new String(key, ISO_8859_1) + " " + entry.value.type() + " " + entry.expiresAt);
             entry.value.parts().forEach(part -> contents.add(new String(part, ISO_8859_1)));
         });
         return contents;
@@ -103,7 +111,7 @@ public final class PlainKeyspace implements Keyspace {
 
     @Override
     public long now() {
-        return 1_800_000_000_123L;
+        return now;
     }
 
     @Override
