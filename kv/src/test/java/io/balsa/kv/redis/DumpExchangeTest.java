@@ -1,0 +1,46 @@
+package io.balsa.kv.redis;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+import io.balsa.raft.testkit.MemoryDir;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Moves keys between a node and a redis-server of any version. It leaves that server's payloads in
+ * {@code target/dumps.txt}, in the form of the recordings that {@code RdbPayloadTest} reads.
+ */
+@Tag("processes")
+@Timeout(300)
+class DumpExchangeTest {
+    @Test
+    void keysMigrateHereAndAreRestoredThere(@TempDir(factory = MemoryDir.class) Path dir) throws IOException {
+        final List<String> recording = new ArrayList<>();
+        try (Server redis = Server.redis(dir); Server balsa = Server.balsa(dir)) {
+            redis.pipeline(SampleKeys.commands());
+            for (final List<String> command : SampleKeys.commands()) {
+                final String key = command.get(1);
+                recording.add(key + " "
+                    + Base64.getEncoder().encodeToString(redis.ask("DUMP", key).text().getBytes(ISO_8859_1)));
+                redis.ask("EXPIRE", key, "5000");
+                assertEquals("OK", redis.ask("MIGRATE", "127.0.0.1", balsa.port(), key, "0", "60000", "COPY").text());
+                redis.assertHasTheSame(balsa, key);
+
+                final String dump = balsa.ask("DUMP", key).text();
+                assertEquals("OK", redis.ask("RESTORE", key, "5000000", dump, "REPLACE").text());
+                redis.assertHasTheSame(balsa, key);
+            }
+        }
+        Files.write(Path.of("target", "dumps.txt"), recording);
+    }
+}
