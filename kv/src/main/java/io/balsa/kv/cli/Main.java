@@ -52,6 +52,7 @@ public final class Main implements Runnable {
         COMMANDS.put("user", UserCommand.class);
         COMMANDS.put("snapshot", SnapshotCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
+        COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("log", LogCommand.class);
         COMMANDS.put("keygen", KeygenCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);

@@ -17,7 +17,9 @@ import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NotLeaderException;
 import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.store.PackedReply;
 
 /**
  * A client's session, and the search for the node that leads. A write keeps its number over every attempt, whichever
@@ -124,7 +126,7 @@ public final class ClientCalls implements AutoCloseable {
             }
             if (!attempts.sessionIsGone) {
                 lastExecuted++;
-                return settled(reply);
+                return settled(command.isOfLevel2() ? PackedReply.unpack(reply) : reply);
             }
             client = NO_SESSION; // certainly not executed: it may run under a new session
         }
@@ -155,7 +157,7 @@ public final class ClientCalls implements AutoCloseable {
         words.add(Decimal.format(lastExecuted + 1));
         words.add(Decimal.format(lastExecuted));
         words.addAll(command.words());
-        return words;
+        return command.isOfLevel2() ? StoreWords.packed(words) : words;
     }
 
     @Override

@@ -16,7 +16,10 @@ import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
 
 /** Writes and reads what DUMP answers: one value as in an RDB file, the version of that format, and a CRC-64. */
-final class RdbPayload {
+public final class RdbPayload {
+    /** Ends the error for a sound payload that unpacks to too much. */
+    public static final String COPY_IN_PIECES = "copy the key with balsa import";
+    public static final String FIELDS_EXPIRE = "fields that expire are not supported; HPERSIST them first";
     static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
 
     /** That of Redis 5. A server takes every version up to its own. */
@@ -26,6 +29,12 @@ final class RdbPayload {
     private static final long[] CRC_OF_BYTE = IntStream.range(0, 256).mapToLong(RdbPayload::crcOfByte).toArray();
 
     private RdbPayload() {
+    }
+
+    /** Tells by its first byte whether a payload holds a hash in an encoding with expiries. */
+    public static boolean hasExpiringFields(byte[] payload) {
+        return payload[0] == RdbReader.HASH_EXPIRING || payload[0] == RdbReader.HASH_EXPIRING_LISTPACK
+            || payload[0] == RdbReader.HASH_EXPIRING_VALKEY;
     }
 
     /** Writes a value in the plain encoding of its type. */
@@ -42,7 +51,7 @@ final class RdbPayload {
             writeLength(out, value instanceof TableValue table ? table.size() : value.partCount());
         }
         if (value instanceof SortedSetValue sorted) {
-            final ByteBuffer score = littleEndian(new byte[Double.BYTES]);
+            final ByteBuffer score = ByteBuffer.allocate(Double.BYTES).order(ByteOrder.LITTLE_ENDIAN);
             for (final Element member : sorted.elements()) {
                 writeString(out, member.name());
                 out.writeBytes(score.putDouble(0, member.score()).array());

@@ -34,9 +34,9 @@ final class RdbReader {
     private static final int ZSET_LISTPACK = 17;
     private static final int LIST_LISTPACKS = 18;
     private static final int SET_LISTPACK = 20;
-    private static final int HASH_EXPIRING_VALKEY = 22;
-    private static final int HASH_EXPIRING = 24;
-    private static final int HASH_EXPIRING_LISTPACK = 25;
+    static final int HASH_EXPIRING_VALKEY = 22;
+    static final int HASH_EXPIRING = 24;
+    static final int HASH_EXPIRING_LISTPACK = 25;
     private static final Set<Integer> STREAMS = Set.of(15, 19, 21, 26, 27);
 
     private static final int PLAIN_NODE = 1;
@@ -177,10 +177,10 @@ final class RdbReader {
     }
 
     private static CommandException tooLarge(String limit) {
-        return new CommandException("the payload unpacks to more than " + limit + "; copy the key with balsa import");
+        return new CommandException("the payload unpacks to more than " + limit + "; " + RdbPayload.COPY_IN_PIECES);
     }
 
     private static CommandException fieldsExpire() {
-        return new CommandException("Bad data format: fields that expire are not supported; HPERSIST them first");
+        return new CommandException("Bad data format: " + RdbPayload.FIELDS_EXPIRE);
     }
 }

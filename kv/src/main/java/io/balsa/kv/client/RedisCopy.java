@@ -1,0 +1,114 @@
+package io.balsa.kv.client;
+
+import static io.balsa.kv.client.RedisConnection.words;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+import io.balsa.kv.command.RdbPayload;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.store.Transaction;
+
+/** Copies all keys of a Redis database: by DUMP and RESTORE, many to a log entry, and the large ones in pieces. */
+public final class RedisCopy {
+    /** Leaves room in a log entry for one more key and value of the greatest lengths. */
+    static final int BATCH_BYTES = 512 << 10;
+    private static final int KEYS_AT_ONCE = 256;
+
+    /** Says what became of a key. */
+    public sealed interface Fate {
+        /** The cluster has it as Redis had. */
+        record Copied() implements Fate {
+        }
+
+        /** The cluster had a key of this name, and keeps it. */
+        record Kept() implements Fate {
+        }
+
+        /** The cluster cannot take it. */
+        record Refused(String reason) implements Fate {
+        }
+    }
+
+    private final RedisConnection source;
+    private final ClientCalls target;
+    private final boolean replace;
+    private final BiConsumer<byte[], Fate> listener;
+    private final PieceCopy pieces;
+    private final List<List<byte[]>> restores = new ArrayList<>();
+    private final List<byte[]> largeKeys = new ArrayList<>();
+    private int restoreBytes;
+
+    /** Prepares a copy; large keys are put together under the scratch key, which must be this copy's own. */
+    public RedisCopy(RedisConnection source, ClientCalls target, boolean replace, String scratchKey,
+                     BiConsumer<byte[], Fate> listener) {
+        this.source = source;
+        this.target = target;
+        this.replace = replace;
+        this.listener = listener;
+        this.pieces = new PieceCopy(source, this::execute, scratchKey);
+    }
+
+    public void run() throws IOException {
+        RedisConnection.Step step = null;
+        do {
+            step = source.scan("SCAN", step == null ? "0" : step.cursor(), "COUNT", KEYS_AT_ONCE);
+            for (final byte[] key : step.found()) {
+                source.send(words("DUMP", key));
+                source.send(words("PTTL", key));
+            }
+            for (final byte[] key : step.found()) {
+                take(key, RedisConnection.expect(KvReply.Bulk.class, source.receive()).value(),
+                    RedisConnection.expect(KvReply.Int.class, source.receive()).value());
+            }
+            restore();
+            for (final byte[] key : largeKeys) {
+                listener.accept(key, pieces.copy(key, replace));
+            }
+            largeKeys.clear();
+        } while (!step.isLast());
+    }
+
+    private void take(byte[] key, byte[] dump, long ttl) {
+        if (key.length > Limits.KEY_BYTES) {
+            listener.accept(key, new Fate.Refused("its name is longer than " + Limits.KEY_BYTES + " bytes"));
+        } else if (dump == null || (ttl <= 0 && ttl != PieceCopy.NO_EXPIRY)) {
+            return; // it has expired since the scan
+        } else if (dump.length <= Limits.VALUE_BYTES) {
+            restores.add(replace ? words("RESTORE", key, Math.max(ttl, 0), dump, "REPLACE")
+                : words("RESTORE", key, Math.max(ttl, 0), dump));
+            restoreBytes += key.length + dump.length + Limits.COMMAND_OVERHEAD;
+        } else if (RdbPayload.hasExpiringFields(dump)) {
+            listener.accept(key, new Fate.Refused(RdbPayload.FIELDS_EXPIRE));
+        } else {
+            largeKeys.add(key);
+        }
+        if (restoreBytes >= BATCH_BYTES) {
+            restore();
+        }
+    }
+
+    private void restore() {
+        final List<KvReply> replies = restores.isEmpty() ? List.of() : execute(restores);
+        for (int i = 0; i < replies.size(); i++) {
+            final byte[] key = restores.get(i).get(1);
+            if (!(replies.get(i) instanceof KvReply.Failure failure)) {
+                listener.accept(key, new Fate.Copied());
+            } else if (failure.message().endsWith(RdbPayload.COPY_IN_PIECES)) {
+                largeKeys.add(key);
+            } else {
+                listener.accept(key,
+                    failure.line().startsWith("BUSYKEY") ? new Fate.Kept() : new Fate.Refused(failure.message()));
+            }
+        }
+        restores.clear();
+        restoreBytes = 0;
+    }
+
+    private List<KvReply> execute(List<List<byte[]>> commands) {
+        return ((KvReply.Many) target.write(new Transaction(List.of(), commands).command())).items();
+    }
+}

@@ -1,0 +1,146 @@
+package io.balsa.kv.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.balsa.kv.Certificates;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.redis.SampleKeys;
+import io.balsa.kv.redis.Server;
+import io.balsa.kv.resp.TlsContext;
+import io.balsa.raft.testkit.MemoryDir;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Imports from a redis-server of any version. */
+@Tag("processes")
+@Timeout(300)
+class ImportCommandTest {
+    @TempDir(factory = MemoryDir.class)
+    private Path dir;
+    private Server redis;
+    private Server balsa;
+    private final Random random = new Random(1);
+
+    @BeforeEach
+    void start() throws IOException {
+        redis = Server.redis(dir);
+        balsa = Server.balsa(dir);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (final Server server : new Server[] {redis, balsa}) {
+            if (server != null) {
+                server.close();
+            }
+        }
+    }
+
+    @Test
+    void keysOfAnySizeArriveWithTheirExpiries() throws IOException {
+        final List<List<String>> commands = new ArrayList<>(SampleKeys.commands());
+        for (final String name : List.of("RPUSH", "SADD", "HSET", "ZADD")) {
+            commands.add(SampleKeys.command(name, "large-" + name,
+                IntStream.range(0, 6_000).boxed().flatMap(i -> Stream.of(i + ".1", noise(200)))));
+        }
+        commands.add(List.of("SET", "longest", noise(Limits.VALUE_BYTES)));
+        IntStream.range(0, 600).forEach(i -> commands.add(List.of("SETEX", "key" + i, "9000", noise(10 * i))));
+        redis.pipeline(commands);
+        redis.ask("EXPIRE", "large-HSET", "5000");
+        // Its dump is small, but unpacks to more than RESTORE takes.
+        redis.pipeline(Collections.nCopies(20, List.of("RPUSH", "compressed", "x".repeat(1_000_000))));
+
+        assertImport(0, "copied " + (commands.size() + 1) + " kept 0 refused 0");
+        for (final List<String> command : commands) {
+            redis.assertHasTheSame(balsa, command.get(1));
+        }
+        assertEquals("20", balsa.ask("LLEN", "compressed").text());
+        assertEquals(redis.ask("DBSIZE"), balsa.ask("DBSIZE"));
+    }
+
+    @Test
+    void presentKeysStayAndUnfitOnesAreNamed() throws IOException {
+        redis.ask("MSET", "small", "new", "large", noise(Limits.VALUE_BYTES), "k".repeat(Limits.KEY_BYTES + 1), "v");
+        redis.ask("XADD", "stream\n", "*", "a", "b");
+        redis.ask("RPUSH", "too-wide", noise(600_000), noise(2 * Limits.VALUE_BYTES));
+        balsa.ask("MSET", "small", "old", "large", "old");
+
+        assertImport(1, "copied 0 kept 2 refused 3");
+        assertEquals("*[$old, $old]", balsa.ask("MGET", "small", "large").toString());
+        assertImport(1, "key \"stream\\x0a\" is not copied: Bad data format: streams", "--replace");
+        redis.assertHasTheSame(balsa, "small");
+        redis.assertHasTheSame(balsa, "large");
+        assertEquals("2", balsa.ask("DBSIZE").text());
+    }
+
+    @Test
+    void theSourceMayNeedAPasswordOrBeGone() throws IOException {
+        final String file = Files.writeString(Files.createTempFile(dir, "password", ""), "secret").toString();
+        redis.ask("SELECT", "3");
+        redis.ask("SET", "k", "v");
+        redis.ask("CONFIG", "SET", "requirepass", "secret");
+
+        assertImport(2, "NOAUTH");
+        assertImport(2, "DB index", "--from-password-file", file, "--from-db", "99");
+        assertImport(0, "copied 1 ", "--from-password-file", file, "--from-db", "3");
+        redis.close();
+        assertImport(3, "cannot read from 127.0.0.1:" + redis.port());
+    }
+
+    @Test
+    void theSourceMaySpeakTls() throws Exception {
+        final Certificates authority = new Certificates(dir, "authority");
+        final TlsContext.Identity identity = authority.issue("redis");
+        redis.ask("SET", "k", "v");
+        for (final String setting : List.of("port 0", "tls-auth-clients no", "tls-key-file " + identity.key(),
+            "tls-cert-file " + identity.certificate(), "tls-port " + redis.port())) {
+            assumeTrue(redis.ask(("CONFIG SET " + setting).split(" ", 4)).kind() == '+', "a server without TLS");
+        }
+
+        assertImport(3, "check its address and TLS", "--from-tls");
+        assertImport(0, "copied 1 ", "--from-tls-ca", authority.authority().toString());
+    }
+
+    private String noise(int length) {
+        final byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return new String(bytes, ISO_8859_1);
+    }
+
+    private void assertImport(int status, String printed, String... options) {
+        final String[] words = Stream.concat(Stream.of("import", "--from", "127.0.0.1:" + redis.port(), "--cluster",
+            "127.0.0.1:" + balsa.port(), "--timeout", "60s"), Stream.of(options)).toArray(String[]::new);
+        final PrintStream out = System.out;
+        final PrintStream err = System.err;
+        final ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try (PrintStream both = new PrintStream(text, true, UTF_8)) {
+            System.setOut(both);
+            System.setErr(both);
+            assertEquals(status, Main.commandLine(words).execute(words), () -> text.toString(UTF_8));
+        } finally {
+            System.setOut(out);
+            System.setErr(err);
+        }
+        assertTrue(text.toString(UTF_8).contains(printed), () -> text.toString(UTF_8));
+    }
+}
