@@ -5,11 +5,16 @@ import static io.balsa.kv.store.Commands.incrby;
 import static io.balsa.kv.store.Commands.text;
 
 import java.util.Arrays;
+import java.util.Set;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
+import io.balsa.kv.script.Scripts;
 import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Effects;
+import io.balsa.kv.store.KvView;
+import io.balsa.kv.store.Trial;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.testkit.checks.Violation;
 
@@ -85,6 +90,28 @@ public final class SimClerk {
         return numberOf(write(incrby(key, 1)));
     }
 
+    /** Returns the revision of the store, as WATCH asks for it. */
+    public long revision() {
+        return numberOf(ask(new Request.Plain(new Call.Revision())));
+    }
+
+    /** Executes any command. A trial runs on the view of any server, however stale, until its effects hold. */
+    public KvReply execute(Command command) {
+        if (!command.runsAtLeader()) {
+            return command.isLook() ? ask(new Request.Plain(new Call.Point(command))) : write(command);
+        }
+        KvReply reply = Effects.OUTDATED;
+        while (reply.equals(Effects.OUTDATED)) {
+            store.lab().sleep(1);
+            final KvView view = store.machine(store.lab().random().nextInt(reached.length)).view();
+            if (view.knowsTime()) {
+                reply = write(new Trial(view, new Scripts()::execute, new Trial.Bounds(Long.MAX_VALUE, () -> false), 0)
+                    .effectsOf(command, Long.MAX_VALUE));
+            }
+        }
+        return reply;
+    }
+
     /** Ends the session, if there is one. */
     public void close() {
         if (session != NO_SESSION) {
@@ -99,7 +126,7 @@ public final class SimClerk {
             lastExecuted = 0;
         }
         final KvReply reply = ask(new Request.InSession(session, lastExecuted + 1, lastExecuted, command));
-        lastExecuted++;
+        lastExecuted += reply.equals(Effects.OUTDATED) ? 0 : 1;
         store.onOperation();
         return reply;
     }
@@ -124,7 +151,7 @@ public final class SimClerk {
                 }
                 deadEnd = asked;
                 tryAnother();
-            } else if (reply instanceof KvReply.Failure failure) {
+            } else if (reply instanceof KvReply.Failure failure && !isOfTheCommand(failure)) {
                 switch (failure.code()) {
                     case NOTLEADER -> {
                         pause = follow(failure.message()) ? FIRST_PAUSE_NS : pause;
@@ -144,6 +171,11 @@ public final class SimClerk {
             store.lab().scripts().sleepNs(pause);
             pause = Math.min(2 * pause, LONGEST_PAUSE_NS);
         }
+    }
+
+    private static boolean isOfTheCommand(KvReply.Failure failure) {
+        return failure.equals(Effects.OUTDATED)
+            || Set.of(KvReply.Code.ERR, KvReply.Code.WRONGTYPE, KvReply.Code.VERBATIM).contains(failure.code());
     }
 
     private void tryAnother() {
