@@ -92,9 +92,28 @@ public final class RedisCopy {
     }
 
     private void restore() {
-        final List<KvReply> replies = restores.isEmpty() ? List.of() : execute(restores);
+        if (!restores.isEmpty()) {
+            restore(restores);
+        }
+        restores.clear();
+        restoreBytes = 0;
+    }
+
+    private void restore(List<List<byte[]>> batch) {
+        final List<KvReply> replies;
+        try {
+            replies = execute(batch);
+        } catch (CallException e) {
+            if (e.fate() != CallException.Fate.REFUSED || batch.size() == 1) {
+                throw e;
+            }
+            // Small dumps may unpack to more work than one entry is allowed.
+            restore(batch.subList(0, batch.size() / 2));
+            restore(batch.subList(batch.size() / 2, batch.size()));
+            return;
+        }
         for (int i = 0; i < replies.size(); i++) {
-            final byte[] key = restores.get(i).get(1);
+            final byte[] key = batch.get(i).get(1);
             if (!(replies.get(i) instanceof KvReply.Failure failure)) {
                 listener.accept(key, new Fate.Copied());
             } else if (failure.message().endsWith(RdbPayload.COPY_IN_PIECES)) {
@@ -104,8 +123,6 @@ public final class RedisCopy {
                     failure.line().startsWith("BUSYKEY") ? new Fate.Kept() : new Fate.Refused(failure.message()));
             }
         }
-        restores.clear();
-        restoreBytes = 0;
     }
 
     private List<KvReply> execute(List<List<byte[]>> commands) {

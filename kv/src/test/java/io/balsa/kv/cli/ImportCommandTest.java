@@ -79,6 +79,13 @@ class ImportCommandTest {
     }
 
     @Test
+    void smallDumpsOfLongStringsAreSpreadOverEntries() throws IOException {
+        redis.pipeline(IntStream.range(0, 40).mapToObj(i -> List.of("SETRANGE", "k" + i, "1000000", "x")).toList());
+        assertImport(0, "copied 40 kept 0 refused 0");
+        redis.assertHasTheSame(balsa, "k39");
+    }
+
+    @Test
     void presentKeysStayAndUnfitOnesAreNamed() throws IOException {
         redis.ask("MSET", "small", "new", "large", noise(Limits.VALUE_BYTES), "k".repeat(Limits.KEY_BYTES + 1), "v");
         redis.ask("XADD", "stream\n", "*", "a", "b");
