@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.balsa.kv.data.Decimal;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Scripts {
     private static final long STEPS = 10_000_000;
+    /** Steps differ in cost; this bounds a run of the costliest ones. */
+    private static final long RUN_SECONDS = 10;
     private static final long RUN_BYTES = 64 << 20;
     private static final long TREE_BYTES = 4 << 20;
     private static final long CACHE_BYTES = 16 << 20;
@@ -32,15 +35,18 @@ public final class Scripts {
     private final long runBytes;
     private final ScriptCache cache;
     private final LongSupplier seeds;
+    private final LongSupplier clockNs;
 
     public Scripts() {
-        this(STEPS, withinHeap(RUN_BYTES), withinHeap(CACHE_BYTES), () -> ThreadLocalRandom.current().nextLong());
+        this(STEPS, withinHeap(RUN_BYTES), withinHeap(CACHE_BYTES), () -> ThreadLocalRandom.current().nextLong(),
+            System::nanoTime);
     }
 
-    Scripts(long steps, long runBytes, long cacheBytes, LongSupplier seeds) {
+    Scripts(long steps, long runBytes, long cacheBytes, LongSupplier seeds, LongSupplier clockNs) {
         this.steps = steps;
         this.runBytes = runBytes;
         this.seeds = seeds;
+        this.clockNs = clockNs;
         cache = new ScriptCache(cacheBytes);
     }
 
@@ -87,7 +93,16 @@ public final class Scripts {
         }
         final int firstArgument = 3 + (int) keys;
         return script.run(words.subList(3, firstArgument), words.subList(firstArgument, words.size()), host,
-            new Budget(steps, runBytes), seeds.getAsLong());
+            budgetOfRun(), seeds.getAsLong());
+    }
+
+    private Budget budgetOfRun() {
+        final long startNs = clockNs.getAsLong();
+        return new Budget(steps, runBytes, () -> {
+            if (clockNs.getAsLong() - startNs > TimeUnit.SECONDS.toNanos(RUN_SECONDS)) {
+                throw Budget.exceeded(RUN_SECONDS + " seconds");
+            }
+        });
     }
 
     private Script load(byte[] source) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.kv.command.CommandException;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ class ScriptBoundsTest {
         steps        | local t={} for i=1,1000 do t[i]=i end for i=1,100 do table.sort(t) end
         steps        | local a,b=('a'):rep(1e6),('a'):rep(1e6) for i=1,99 do local c=a==b end
         steps        | local a,t=('a'):rep(1e6),{} for i=1,99 do t[a]=1 end
+        steps        | local s=('a'):rep(1e6)..'%' for i=1,99 do pcall(string.format, s) end
         steps        | tonumber(('1'):rep(1e6))
         steps        | local t={} for i=1,9 do t[i]=t end cmsgpack.pack(t)
         memory       | string.rep('ab', 2^31)
@@ -45,7 +47,8 @@ class ScriptBoundsTest {
         nested calls | cmsgpack.unpack(string.char(145):rep(9000))
         """)
     void noPcallCatchesABound(String bound, String source) throws Exception {
-        assertExceeds(bound, new Scripts(200_000, 12 << 20, 0, () -> 1), "pcall(function() " + source + " end)");
+        assertExceeds(bound, new Scripts(200_000, 12 << 20, 0, () -> 1, () -> 0),
+            "pcall(function() " + source + " end)");
     }
 
     @ParameterizedTest
@@ -56,13 +59,30 @@ class ScriptBoundsTest {
         bytes in a string | return ('a'):rep(2^20+1)
         """)
     void aReplyStaysWithinTheLimits(String bound, String source) throws Exception {
-        assertExceeds(bound, new Scripts(200_000, 64 << 20, 0, () -> 1), source);
+        assertExceeds(bound, new Scripts(200_000, 64 << 20, 0, () -> 1, () -> 0), source);
     }
 
     @Test
     void theTreeOfAScriptIsBounded() throws Exception {
         assertExceeds("memory", new Scripts(), "if false then return " + "1,".repeat(100_000) + "1 end");
         assertExceeds("nested calls", new Scripts(), "return " + "1+".repeat(10_000) + "1");
+    }
+
+    @Test
+    void slowStepsEndAtTheBoundOnTime() throws Exception {
+        final AtomicLong seconds = new AtomicLong();
+        assertExceeds("10 seconds",
+            new Scripts(10_000_000, 1 << 20, 0, () -> 1, () -> SECONDS.toNanos(seconds.addAndGet(4))),
+            "pcall(function() while true do end end)");
+    }
+
+    /** The numbers have the hash code of true. If each look-up visited them all, the run would outlast the wait. */
+    @Test
+    void collidingKeysKeepALookUpCheap() throws Exception {
+        assertExceeds("steps", new Scripts(5_000_000, 64 << 20, 0, () -> 1, () -> 0), """
+            local t = {}
+            for i = 1, 60000 do t[struct.unpack('d', struct.pack('ii', bit.bxor(i, 1231), i))] = 1 end
+            while not t[true] do end""");
     }
 
     /** Uses a virtual thread, as a node does. */

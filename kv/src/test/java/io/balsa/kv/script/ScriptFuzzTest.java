@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Runs changed scripts. Each ends with a reply or at a bound, and allocates in proportion to its budget. */
 @Tag("fuzz")
 class ScriptFuzzTest {
-    private final Scripts scripts = new Scripts(50_000, 1 << 20, 1 << 20, () -> 1);
+    private final Scripts scripts = new Scripts(50_000, 1 << 20, 1 << 20, () -> 1, () -> 0);
 
     @Test
     void changedSources() throws IOException {

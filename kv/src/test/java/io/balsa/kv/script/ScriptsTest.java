@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ScriptsTest {
-    private final Scripts scripts = new Scripts(10_000_000, 64 << 20, 10_000, () -> 1);
+    private final Scripts scripts = new Scripts(10_000_000, 64 << 20, 10_000, () -> 1, () -> 0);
     private ScriptHost host = RecordedScript.ECHO;
 
     @TestFactory

@@ -16,6 +16,7 @@ record StringFormat(String flags, int width, int precision, char conversion) {
 
     static String format(Arguments in) {
         final String template = in.string(1);
+        in.budget().scan(template.length());
         final Matcher directive = DIRECTIVE.matcher(template);
         final Output out = new Output(in.budget());
         int position = 1;

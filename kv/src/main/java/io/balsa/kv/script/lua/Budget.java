@@ -12,16 +12,25 @@ public final class Budget {
     private static final int DEPTH = 800;
     private static final int BYTES_PER_STEP = 16;
     private static final int STRING_HEADER = 48;
+    private static final int STEPS_PER_CHECKPOINT = 1 << 16;
 
     private final long maxSteps;
     private final long maxBytes;
+    private final Runnable checkpoint;
+    private long nextCheckpoint = STEPS_PER_CHECKPOINT;
     private long steps;
     private long bytes;
     private int depth;
 
     public Budget(long maxSteps, long maxBytes) {
+        this(maxSteps, maxBytes, () -> {});
+    }
+
+    /** Calls {@code checkpoint} at intervals during a long run; its exception ends the run. */
+    public Budget(long maxSteps, long maxBytes, Runnable checkpoint) {
         this.maxSteps = maxSteps;
         this.maxBytes = maxBytes;
+        this.checkpoint = checkpoint;
     }
 
     /** Returns the exception for a bound, such as "100 steps". */
@@ -34,6 +43,10 @@ public final class Budget {
         steps += count;
         if (steps > maxSteps) {
             throw exceeded(maxSteps + " steps");
+        }
+        if (steps >= nextCheckpoint) {
+            nextCheckpoint = steps + STEPS_PER_CHECKPOINT;
+            checkpoint.run();
         }
     }
 

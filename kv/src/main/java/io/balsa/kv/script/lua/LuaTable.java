@@ -26,6 +26,11 @@ public final class LuaTable {
     private Object metatable = NIL;
     private boolean frozen;
 
+    /** Replaces a Boolean as a key: its hash code is known, so a script could pick numbers that collide with it. */
+    private enum Flag {
+        FALSE, TRUE
+    }
+
     private static final class Fields {
         /** Keys and values in turn. */
         final List<Object> pairs = new ArrayList<>();
@@ -50,6 +55,9 @@ public final class LuaTable {
         }
 
         private static Object canonical(Object key) {
+            if (key instanceof Boolean flag) {
+                return flag ? Flag.TRUE : Flag.FALSE;
+            }
             return key instanceof Double number && number == 0 ? (Object) 0.0 : key;
         }
     }
