@@ -102,7 +102,7 @@ public final class RespWriter {
     }
 
     private void simple(String text) throws IOException {
-        put(ascii("+" + text + "\r\n"));
+        put(("+" + text + "\r\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private void error(KvReply.Failure failure) throws IOException {

@@ -35,6 +35,9 @@ final class ClientSocket extends OutputStream {
     private final ReadAhead ahead;
     private final long patienceNs;
     private boolean readsAhead;
+    /** Whether the requests behind a blocked one have used up the budget, and since when. */
+    private boolean backedUp;
+    private long backedUpNs;
     private SelectionKey key;
     /** Null without TLS, and until the handshake is complete. */
     private TlsLayer tls;
@@ -105,6 +108,7 @@ final class ClientSocket extends OutputStream {
 
     /** Reads beneath TLS. */
     int receive(ByteBuffer into) throws IOException {
+        backedUp = false;
         return ahead.hasInput() ? ahead.take(into) : channel.read(into);
     }
 
@@ -124,10 +128,20 @@ final class ClientSocket extends OutputStream {
         ahead.clear();
     }
 
-    /** Tells without waiting whether the client has closed. What it has sent can still be read. */
+    /**
+     * Tells without waiting whether the client has closed. What it has sent can still be read, within the bound on
+     * pipelines: the close shows only after all input, so input that exceeds the bound for too long is dropped.
+     */
     boolean clientHasLeft() {
         try {
-            ahead.fill(channel);
+            if (ahead.fill(channel) || !ahead.usesBudget()) {
+                backedUp = false;
+            } else if (!backedUp) {
+                backedUp = true;
+                backedUpNs = System.nanoTime();
+            } else if (System.nanoTime() - backedUpNs >= patienceNs) {
+                ahead.overflow();
+            }
             return ahead.hasEnded() || !channel.isOpen();
         } catch (IOException reset) {
             return true;

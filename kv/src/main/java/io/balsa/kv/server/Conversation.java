@@ -18,6 +18,8 @@ import io.balsa.raft.Reading;
  * requests at once cannot take back the rest when it reads that the first was refused.
  */
 final class Conversation {
+    /** A longer name is cut: it stays on the heap as long as the connection, outside every budget. */
+    private static final int NAME_BYTES = 4 << 10;
     private static final KvReply ELSEWHERE = KvReply.Failure.error("there is one database, 0, and this connection has "
         + "selected another one; not executed. SELECT 0 first");
 
@@ -47,7 +49,7 @@ final class Conversation {
     }
 
     void rename(byte[] newName) {
-        profile.name = new String(newName, US_ASCII);
+        profile.name = new String(newName, 0, Math.min(newName.length, NAME_BYTES), US_ASCII);
     }
 
     /** Takes the next request. Returns its answer, or nothing where it is to be executed. */

@@ -17,6 +17,8 @@ final class ReadAhead {
     private static final int CHUNK_BYTES = 64 << 10;
     /** The first chunk is small, on the heap and not counted: mostly it only shows that nothing has come. */
     private static final int PROBE_BYTES = 1 << 10;
+    /** After an overflow, one call drops this much before the caller has its turn again. */
+    private static final int DROPPED_BYTES = 4 << 20;
 
     private final ReadBudget budget;
     /** Each stands ready to be read from. */
@@ -31,17 +33,22 @@ final class ReadAhead {
 
     /** Takes all that has come, without waiting. Returns false when the budget is used up. */
     boolean fill(ReadableByteChannel channel) throws IOException {
-        while (!ended) {
+        int dropped = 0;
+        while (!ended && dropped < DROPPED_BYTES) {
             if ((chunks.isEmpty() || chunks.getLast().limit() == chunks.getLast().capacity()) && !addChunk()) {
                 return false;
             }
             final ByteBuffer last = chunks.getLast();
             final int length = channel.read(last.duplicate().clear().position(last.limit()));
             ended = length < 0;
-            if (length <= 0 || overflowed) {
+            if (length <= 0) {
                 break;
             }
-            last.limit(last.limit() + length);
+            if (overflowed) {
+                dropped += length;
+            } else {
+                last.limit(last.limit() + length);
+            }
         }
         return true;
     }
@@ -55,6 +62,11 @@ final class ReadAhead {
             return false;
         }
         return true;
+    }
+
+    /** Tells whether this connection holds a part of the shared budget. */
+    boolean usesBudget() {
+        return !chunks.isEmpty() && chunks.getLast().isDirect();
     }
 
     /** Tells whether the client has closed its side. */

@@ -1,6 +1,6 @@
 package io.balsa.kv.resp;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.ByteArrayOutputStream;
@@ -25,6 +25,11 @@ class RespWriterTest {
             "*1 *1 *2 :1 ,1.5");
     }
 
+    @Test
+    void theStatusOfAScriptKeepsItsLetters() throws IOException {
+        assertWritten(new KvReply.Text("grün"), "+grün", "+grün");
+    }
+
     private static void assertWritten(KvReply reply, String resp2, String resp3) throws IOException {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         final RespWriter writer = new RespWriter(bytes);
@@ -32,6 +37,6 @@ class RespWriterTest {
         writer.protocol(3);
         writer.reply(reply);
         writer.flush();
-        assertEquals((resp2 + " " + resp3 + " ").replace(" ", "\r\n"), bytes.toString(US_ASCII));
+        assertEquals((resp2 + " " + resp3 + " ").replace(" ", "\r\n"), bytes.toString(UTF_8));
     }
 }

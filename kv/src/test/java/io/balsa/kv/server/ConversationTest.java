@@ -53,6 +53,11 @@ class ConversationTest {
     }
 
     @Test
+    void aConnectionKeepsOnlyTheStartOfALongName() throws Exception {
+        assertEquals(List.of("OK", "n".repeat(4_096)), after("CLIENT SETNAME " + "n".repeat(5_000), "CLIENT GETNAME"));
+    }
+
+    @Test
     @DisplayName("a client that selected another database does not write to this one")
     void anotherDatabaseIsNotThisOne() throws Exception {
         assertEquals(List.of("ERR", "ERR", "ERR", "ERR", "ERR", "ERR", "PONG", "OK", "run"),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.resp.HostPort;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +53,20 @@ class LongPipelineTest {
             GuardedNodes.assertStarts("-ERR the pipeline is too long: this node keeps 4 MiB", reply);
             assertEquals("closed", client.read());
             assertEquals(counted + 1, other.ask("INCR", "n"));
+        }
+    }
+
+    @Test
+    void aClientThatLeavesTooLongAPipelineBehindABlockedRequestLosesItsPlace() throws IOException {
+        try (RespServer server = start(Duration.ofSeconds(1), 2 << 20);
+             RespSocket other = new RespSocket(server.port())) {
+            try (RespSocket client = new RespSocket(server.port())) {
+                send(client.add("WAIT", "9", "0"));
+            }
+            while (other.ask("CLIENT", "LIST").toString().lines().count() > 1) {
+                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+            }
+            assertEquals(1L, other.ask("INCR", "n"));
         }
     }
 
