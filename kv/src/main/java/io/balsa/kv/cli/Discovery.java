@@ -31,6 +31,10 @@ final class Discovery {
     private final UnaryOperator<String> statusAt;
     private final Consumer<String> out;
     private final Set<String> said = new HashSet<>();
+    /** Stays set when the peer falls silent. */
+    private boolean hasSeenLog;
+    /** The peers whose last answer was a refusal, such as of a wrong key. Each may hold a log. */
+    private final Set<String> refusing = new HashSet<>();
 
     /** Takes the client addresses of the members, and a function that asks one for its status as JSON. */
     Discovery(List<String> peers, UnaryOperator<String> statusAt, Consumer<String> out) {
@@ -54,30 +58,39 @@ final class Discovery {
         if (!MmapStorage.isEmpty(options.dir()) || options.joining() || !options.members().containsKey(options.id())) {
             return Optional.of(options); // the start refuses a node that is no member
         }
-        boolean hasHistory = options.rebuild();
         for (final String peer : peers) {
             final Optional<JsonObject> status = ask(peer).filter(its -> its.get("lastIndex").getAsLong() > 0);
+            if (status.isPresent()) {
+                hasSeenLog = true;
+                new FoundingMark(options.dir()).clear(); // or a restart beside silent peers would found a cluster
+            }
             final Optional<Options> rebuilt = status.flatMap(its -> rebuilt(options, peer, its));
             if (rebuilt.isPresent()) {
                 return rebuilt;
             }
-            hasHistory |= status.isPresent();
         }
-        if (!hasHistory && (options.bootstrap() || new FoundingMark(options.dir()).isSet())) {
+        final boolean mayHaveHistory = hasSeenLog || !refusing.isEmpty() || options.rebuild();
+        if (!mayHaveHistory && (options.bootstrap() || new FoundingMark(options.dir()).isSet())) {
             return Optional.of(options.withBootstrap(true));
         }
         if (peers.isEmpty()) {
             return Optional.of(options);
         }
         sayOnce("directory " + options.dir() + " is empty: node " + options.id() + " waits for a member with its log"
-            + (hasHistory ? "" : ". If the whole cluster is new, run 'balsa init " + options.dir() + "' at each node"));
+            + (mayHaveHistory ? ""
+                : ". If the whole cluster is new, run 'balsa init " + options.dir() + "' at each node"));
         return Optional.empty();
     }
 
     private Optional<JsonObject> ask(String peer) {
         try {
-            return Optional.of(JsonParser.parseString(statusAt.apply(peer)).getAsJsonObject());
+            final String status = statusAt.apply(peer);
+            refusing.remove(peer);
+            return Optional.of(JsonParser.parseString(status).getAsJsonObject());
         } catch (final KvException e) {
+            if (e instanceof KvException.Refused) {
+                refusing.add(peer);
+            }
             sayOnce("looking for the cluster: " + e.getMessage());
             return Optional.empty();
         }

@@ -39,10 +39,14 @@ record FoundingMark(Path dir) {
 
     /** Removes the mark once the directory holds data: {@code rm DIR/*} would leave it behind. */
     void clearIfUsed() {
+        if (isSet() && !MmapStorage.isEmpty(dir)) {
+            clear();
+        }
+    }
+
+    void clear() {
         try {
-            if (isSet() && !MmapStorage.isEmpty(dir)) {
-                Files.deleteIfExists(file());
-            }
+            Files.deleteIfExists(file());
         } catch (final IOException e) {
             throw unwritable(e);
         }

@@ -80,6 +80,10 @@ final class NodeSettings implements IParameterPreprocessor {
         added.putAll(fromEnvironment(names));
         added.keySet().removeIf(name -> valueIn(words, "--" + name).isPresent());
         added.forEach((name, setting) -> {
+            if (setting.value().contains("-----BEGIN")) { // the log and every other message would show it
+                throw new IllegalArgumentException(setting.origin() + ": PEM text stands where the name of its file "
+                    + "belongs; put the text into a file");
+            }
             if (FOR_ONE_START.contains(name) && !setting.value().equals("false")) {
                 throw new IllegalArgumentException(setting.origin() + ": '" + name + "' is for one start and can lose "
                     + "data at a later one; give --" + name + " on the command line"
@@ -93,6 +97,9 @@ final class NodeSettings implements IParameterPreprocessor {
             .collect(Collectors.toMap(name -> name.toUpperCase(Locale.ROOT).replace('-', '_'), name -> name));
         final Map<String, Setting> settings = new HashMap<>();
         environment.forEach((variable, value) -> {
+            if (variable.startsWith(PREFIX + "CLUSTER_KEY") || variable.startsWith(PREFIX + "TLS")) {
+                checkProtection(variable, value, nameOf.keySet());
+            }
             if (variable.startsWith(PREFIX) && !value.isEmpty() && !variable.equals(CONFIG_VARIABLE)) {
                 final String suffix = variable.substring(PREFIX.length());
                 if (nameOf.containsKey(suffix)) {
@@ -104,6 +111,17 @@ final class NodeSettings implements IParameterPreprocessor {
             }
         });
         return settings;
+    }
+
+    /** Refuses a variable that would otherwise be ignored, and so leave the node without its key or without TLS. */
+    private static void checkProtection(String variable, String value, Set<String> suffixes) {
+        if (!suffixes.contains(variable.substring(PREFIX.length()))) {
+            throw new IllegalArgumentException(variable + ": there is no such setting; 'balsa node --help' names "
+                + "those for the cluster key and TLS");
+        }
+        if (value.isEmpty()) {
+            throw new IllegalArgumentException(variable + ": the value is empty; give one, or unset the variable");
+        }
     }
 
     /** Returns what follows an option that is among the words. The parser never takes an option for a value. */

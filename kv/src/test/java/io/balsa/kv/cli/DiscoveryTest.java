@@ -5,14 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 
 import com.google.gson.Gson;
+import io.balsa.kv.KvClient;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.raft.spi.Durability;
 import org.junit.jupiter.api.Test;
@@ -61,12 +69,41 @@ final class DiscoveryTest {
         assertFalse(mark.isSet());
     }
 
+    @Test
+    void aLogThatWasSeenOnceRulesOutFoundingAlsoAfterARestart() {
+        new FoundingMark(dir).set();
+        final Iterator<String> answers = List.of(status(9, 2), status(0, 2)).iterator();
+        final Discovery discovery = new Discovery(List.of("peer:1"), peer -> answers.next(), said::add);
+        assertEquals(Optional.empty(), discovery.decide(options().withBootstrap(true)));
+        assertEquals(Optional.empty(), discovery.decide(options().withBootstrap(true)));
+        assertEquals(Optional.empty(), besidePeer(0, 2).decide(options()));
+    }
+
+    @Test
+    void aPeerThatRefusesTheNodeMayHoldALog() throws IOException {
+        new FoundingMark(dir).set();
+        try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(new FutureTask<>(() -> {
+                try (Socket asking = peer.accept()) {
+                    asking.getOutputStream().write("+OK\r\n-NOAUTH log in\r\n".getBytes(StandardCharsets.US_ASCII));
+                    return asking.getInputStream().readAllBytes();
+                }
+            }));
+            assertEquals(Optional.empty(), new Discovery(List.of("127.0.0.1:" + peer.getLocalPort()),
+                address -> KvClient.status(address, Duration.ofMinutes(1)), said::add).decide(options()));
+        }
+    }
+
     private Options options() {
         return Options.of(1, Map.of(0, "127.0.0.1:9000", 1, "127.0.0.1:9010"), 0, dir);
     }
 
     private Discovery besidePeer(long lastIndex, int itsPeer) {
-        return new Discovery(List.of("peer:1"), peer -> new Gson().toJson(Map.of("lastIndex", lastIndex, "clusterId",
-            "fffffffffffffffe", "durability", "memory_quorum", "peers", List.of(Map.of("id", itsPeer)))), said::add);
+        return new Discovery(List.of("peer:1"), peer -> status(lastIndex, itsPeer), said::add);
+    }
+
+    private static String status(long lastIndex, int itsPeer) {
+        return new Gson().toJson(Map.of("lastIndex", lastIndex, "clusterId", "fffffffffffffffe",
+            "durability", "memory_quorum", "peers", List.of(Map.of("id", itsPeer))));
     }
 }

@@ -77,6 +77,16 @@ final class NodeSettingsTest {
         assertTrue(print(2, REQUIRED).contains("balsa: BALSA_NODE_ID: "));
     }
 
+    @ParameterizedTest
+    @CsvSource({"BALSA_NODE_TLS_KEY, -----BEGIN PRIVATE KEY-----c2VjcmV0", "BALSA_NODE_CLUSTER_KEY, c2VjcmV0",
+        "BALSA_NODE_CLUSTER_KEY_FILE, ''", "BALSA_NODE_TLS_AUTH_CLIENT, true"})
+    void aMistakeInTheProtectionStopsTheNodeAndShowsNoSecret(String variable, String value) throws IOException {
+        environment.put(variable, value);
+        final String said = print(2, REQUIRED + "tls-cert = node.pem\ntls-key = node.key");
+        assertTrue(said.startsWith("balsa: " + variable + ": "), said);
+        assertFalse(said.contains("c2VjcmV0"), said);
+    }
+
     private Path file() {
         return dir.resolve("node.conf");
     }
