@@ -2,7 +2,7 @@
  * A replicated key/value store: the node ({@link io.balsa.kv.KvNode}) and its client ({@link io.balsa.kv.KvClient}).
  *
  * <h2>What a node understands</h2>
- * RESP2 over TCP, as redis-cli and the common client libraries speak it. Any node accepts any request; one that does
+ * RESP2 and RESP3 over TCP, as redis-cli and client libraries speak them. Any node accepts any request; one that does
  * not lead passes it on to the leader. Keys are at most 64 KiB, values 1 MiB (after APPEND too), a command 2 MiB in
  * all, a reply of several values 16 MiB; what is larger is refused and not logged.
  * <pre>
@@ -14,11 +14,14 @@
  * MSET key value...             OK, all at once           MGET key...           values of one moment
  * KEYS prefix*                  at most 10,000            DBSIZE                how many keys there are
  * SCAN cursor [MATCH prefix*] [COUNT n]
- * PING ECHO QUIT RESET INFO SELECT 0 HELLO 2 COMMAND CONFIG GET     for client libraries
+ * PING ECHO QUIT RESET INFO ROLE SELECT 0 HELLO COMMAND CONFIG GET WAIT WAITAOF     see docs/clients.md
+ * SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE PUNSUBSCRIBE PUBLISH, PUBSUB CHANNELS | NUMSUB | NUMPAT
+ * SENTINEL MASTERS | MYID, SENTINEL GET-MASTER-ADDR-BY-NAME | MASTER | REPLICAS | SENTINELS mymaster
  * CLIENT ID | GETNAME | SETNAME name | SETINFO what value | REPLY ON|OFF|SKIP | NO-EVICT ON|OFF | NO-TOUCH ON|OFF
+ *        | INFO | LIST | KILL
  * SAVE                          OK, when this node has taken a snapshot; BGSAVE: when it has been told to
  * </pre>
- * Requests are arrays of bulk strings, or lines of words.
+ * Requests are arrays of bulk strings, or lines of words with the quotes of Redis.
  *
  * <p>There are no transactions. What stands between MULTI and EXEC or DISCARD is refused, each request by itself, and
  * EXEC answers {@code -EXECABORT}. After SELECT 1 to 15 requests about keys are refused until SELECT 0. A client that
@@ -63,7 +66,7 @@
  * A node speaks TLS when it has {@link io.balsa.kv.NodeTls}, and clients bring {@link io.balsa.kv.Credentials}. Users
  * need level 2 and a cluster key; docs/ACCESS.md has their rules and rights.
  * <pre>
- * AUTH [user] password          OK. Also HELLO 2 [AUTH user password] [SETNAME name]; RESET logs out
+ * AUTH [user] password          OK. Also HELLO 2|3 [AUTH user password] [SETNAME name]; RESET logs out
  * ACL SETUSER name rule... | DELUSER name... | GETUSER name | LIST | USERS      for admins
  * ACL WHOAMI | CAT | GENPASS [bits]
  * </pre>

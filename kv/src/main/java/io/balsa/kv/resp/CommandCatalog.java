@@ -20,7 +20,7 @@ final class CommandCatalog {
         acl -2 auth -2 bgsave -1 client -2 command -1 config -2 dbsize 1 discard 1 echo 2 eval -3 evalsha -3 exec 1
         hello -1 info -1 keys 2 multi 1 ping -1 psubscribe -2 pubsub -2 punsubscribe -1 quit -1 readonly 1 readwrite 1
         reset 1 role 1 save 1 scan -2 script -2 select 2 sentinel -2 subscribe -2 unsubscribe -1 unwatch 1 wait 3
-        waitaof 4 watch -2""";
+        waitaof 4 watch -2 latency -2 eval_ro -3 evalsha_ro -3""";
     private static final KvReply NONE = new KvReply.Many(KvReply.Shape.SET, List.of());
     private static final SortedMap<String, KvReply> DESCRIPTIONS = describeAll();
 

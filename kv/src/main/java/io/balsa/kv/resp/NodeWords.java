@@ -35,6 +35,12 @@ final class NodeWords {
                 yield new NodeRequest.Config(words.subcommand().words().stream().map(NodeWords::pattern).toList());
             }
             case "CLUSTER" -> throw new IllegalArgumentException("This instance has cluster support disabled");
+            case "LATENCY" -> {
+                if (!words.atLeast(1).option(0).equals("latest")) {
+                    throw words.unknownSubcommand("LATEST");
+                }
+                yield new Request.Immediate(KvReply.Many.array()); // exporters ask; as Redis with its monitor off
+            }
             case "CLIENT" -> client(words);
             case "SENTINEL" -> sentinel(words);
             case "WAIT" -> new NodeRequest.Wait(false, 0, words.exactly(2).number(0), timeout(words));

@@ -36,7 +36,7 @@ public final class ReadBudget {
         }
     }
 
-    long left() {
+    public long left() {
         return left.get();
     }
 }

@@ -52,7 +52,7 @@ public final class RequestParser {
             }
             case "AUTH", "HELLO", "ACL", "BALSA.KEY", "BALSA.AS", "BALSA.USERS" -> AccessWords.parse(name, words);
             case "INFO", "ROLE", "COMMAND", "CONFIG", "CLUSTER", "CLIENT", "SENTINEL", "WAIT", "WAITAOF", "SUBSCRIBE",
-                "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "PUBSUB" -> NodeWords.parse(name, words);
+                "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "PUBSUB", "LATENCY" -> NodeWords.parse(name, words);
             case "BALSA.OPEN" -> {
                 exactly(0, name, words);
                 yield new Request.Plain(new Call.OpenSession());
@@ -122,13 +122,6 @@ public final class RequestParser {
 
     private static List<byte[]> exactly(int arguments, String name, List<byte[]> words) throws Refusal {
         if (words.size() != arguments + 1) {
-            throw arity(name);
-        }
-        return words;
-    }
-
-    private static List<byte[]> atLeast(int arguments, String name, List<byte[]> words) throws Refusal {
-        if (words.size() < arguments + 1) {
             throw arity(name);
         }
         return words;

@@ -56,7 +56,8 @@ final class BlockingRequests implements AutoCloseable {
             case Request.OfSnapshots taking -> !hasKey;
             case Request.OfGroup asked when !(asked instanceof Request.OfGroup.Members) -> confirmed && !hasKey;
             case NodeRequest.Clients asked -> !hasKey;
-            case NodeRequest.Subscribe asked when !LeaderWatch.serves(asked) -> !hasKey;
+            // the leader checks the client, and each message is checked against the users at its index
+            case NodeRequest.Subscribe asked when !LeaderWatch.serves(asked) -> true;
             default -> confirmed || !hasKey || permissions.isLocal();
         };
         return suffice || (shared.access().users().refresh() && areNewEnoughFor(request));

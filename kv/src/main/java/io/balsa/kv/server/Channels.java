@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -40,6 +41,8 @@ final class Channels implements StoreListener {
     private static final int DELIVERY_BYTES = 48;
     private static final long EVENT_INDEX = -1;
     private static final long THREAD_IDLE_SECONDS = 60;
+    private static final long BURST_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Asks for the messages of a channel or pattern that stand in the log after an index. */
     record Subscription(Subscriber subscriber, boolean isPattern, String name, long afterIndex) {
@@ -74,10 +77,6 @@ final class Channels implements StoreListener {
         this.undispatched = new ReadBudget(limit);
     }
 
-    static boolean matches(String pattern, String name) {
-        return Glob.matches(pattern.getBytes(ISO_8859_1), name.getBytes(ISO_8859_1));
-    }
-
     @Override
     public void published(long index, byte[] channel, byte[] body) {
         if (subscribers.isEmpty()) {
@@ -86,9 +85,11 @@ final class Channels implements StoreListener {
         final Message message = new Message(index, channel, body, new AtomicInteger(1));
         if (!overrun.get() && undispatched.reserve(message.bytes())) {
             final Users atIndex = users.get();
+            final long appliedNs = System.nanoTime();
             dispatcher.execute(() -> {
                 undispatched.release(message.bytes());
                 dispatch(message, atIndex);
+                boundBacklog(appliedNs);
             });
         } else if (overrun.compareAndSet(false, true)) {
             dispatcher.execute(() -> {
@@ -125,6 +126,14 @@ final class Channels implements StoreListener {
             }
         });
         release(message, 0);
+    }
+
+    /** A burst to many subscribers outruns the sockets though all of them read, so it is first held back a little. */
+    private void boundBacklog(long appliedNs) {
+        while (backlog.get() > backlogLimit && System.nanoTime() - appliedNs < BURST_NS
+            && undispatched.left() > undispatched.total() / 2) {
+            LockSupport.parkNanos(POLL_NS);
+        }
         if (backlog.get() > backlogLimit) {
             endSlowest();
         }
@@ -217,15 +226,22 @@ final class Channels implements StoreListener {
 
     KvReply answer(NodeRequest.PubSub request) {
         return switch (request.question()) {
-            case CHANNELS -> new KvReply.Values(byChannel.keySet().stream()
-                .filter(name -> matches(request.names().getFirst(), name)).map(name -> name.getBytes(ISO_8859_1))
-                .toList());
+            case CHANNELS -> named(Glob.bounded(request.names().getFirst().getBytes(ISO_8859_1)));
             case NUMSUB -> new KvReply.Many(KvReply.Shape.ARRAY, request.names().stream()
                 .flatMap(name -> Stream.<KvReply>of(new KvReply.Bulk(name.getBytes(ISO_8859_1)),
                     new KvReply.Int(byChannel.getOrDefault(name, Set.of()).size())))
                 .toList());
             case NUMPAT -> new KvReply.Int(count(true));
         };
+    }
+
+    private KvReply named(Glob pattern) {
+        try {
+            return new KvReply.Values(
+                byChannel.keySet().stream().map(name -> name.getBytes(ISO_8859_1)).filter(pattern::matches).toList());
+        } catch (CommandException e) {
+            return e.failure();
+        }
     }
 
     private Stream<Set<Subscription>> matching(String channel) {

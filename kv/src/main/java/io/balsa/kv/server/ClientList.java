@@ -14,6 +14,9 @@ import io.balsa.kv.store.User;
 
 /** Answers {@code CLIENT INFO}, {@code LIST} and {@code KILL} for the connections of this node. */
 final class ClientList {
+    /** Older redis-py requires these fields, which describe buffers that only Redis has. */
+    private static final String BUFFERS = " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 tot-mem=0\n";
+
     private final RespServer.Shared shared;
     private final ClientConnection caller;
 
@@ -23,7 +26,7 @@ final class ClientList {
     }
 
     KvReply info() {
-        return Response.text(line(caller));
+        return Response.text(line(caller).stripTrailing() + BUFFERS);
     }
 
     KvReply answer(NodeRequest.Clients request) {

@@ -1,5 +1,7 @@
 package io.balsa.kv.server;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.balsa.kv.command.Glob;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.KvView;
 import io.balsa.raft.RaftStatus;
@@ -52,8 +55,12 @@ final class NodeInfo {
             "tcp-keepalive", ClientSocket.KEEPALIVE_SECONDS,
             "timeout", 0));
         return Response.map(settings.keySet().stream()
-            .filter(name -> patterns.stream().anyMatch(glob -> Channels.matches(glob.toLowerCase(Locale.ROOT), name)))
+            .filter(name -> patterns.stream().anyMatch(glob -> matches(glob, name)))
             .flatMap(name -> Stream.of(name, settings.get(name))).toArray());
+    }
+
+    private static boolean matches(String pattern, String name) {
+        return Glob.matches(pattern.toLowerCase(Locale.ROOT).getBytes(ISO_8859_1), name.getBytes(ISO_8859_1));
     }
 
     KvReply info(List<String> wanted) {

@@ -64,6 +64,9 @@ final class ReplicationWait {
         final long startNs = System.nanoTime();
         final long timeoutNs =
             request.timeoutMs() == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
+        if (request.onDisk()) {
+            progress().ifPresent(this::count); // the majority need not include the leader
+        }
         long leftNs = timeoutNs;
         long pauseNs = 0;
         while ((leaders < request.leaders() || followers < request.followers()) && leftNs > 0

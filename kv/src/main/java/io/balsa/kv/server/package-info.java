@@ -7,6 +7,8 @@
  * Pipeline          brings requests to the leader, retries them, and gives the replies in order
  * SharedReads       asks once whether the replica may be read, for all connections of a SocketLoop
  * Router            knows who leads; its Route goes to the node beside it (LocalRoute) or to another (RemoteRoute)
+ * NodeCommands      answers what libraries and tools ask a node: INFO, CLIENT, SENTINEL, WAIT, SUBSCRIBE
+ * Channels          hands published messages to the Subscriber of each connection; LeaderWatch adds those of Sentinel
  * SnapshotDesk      answers what is asked about the snapshots of this node
  * </pre>
  */

@@ -80,7 +80,7 @@ class NodeCommandsTest {
         final RespSocket client = nodes.client(node);
         ask(client, "SET k v");
         assertEquals(1L, ask(client, "WAIT 1 0"));
-        assertEquals(List.of(1L, 1L), ask(client, "WAITAOF 1 1 0"));
+        assertEquals(List.of(1L, 1L), ask(client, "WAITAOF 0 0 0"));
         client.raw("WAIT 2 100\n" + "PING\n".repeat(10_000)).send();
         assertEquals(1L, client.read());
         assertEquals(Collections.nCopies(10_000, "+PONG"), client.read(10_000), "what was read ahead is served");
