@@ -211,7 +211,7 @@ final class Applier<R> {
         if (call.appliesCommand) {
             proposals.applied(appliedIndex, call.reply);
         } else if (call.answer != null) {
-            submissions.applied(call.answer);
+            submissions.applied(appliedIndex, call.answer);
         }
     }
 

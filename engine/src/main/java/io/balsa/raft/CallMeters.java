@@ -42,6 +42,23 @@ final class CallMeters {
         indeterminate++;
     }
 
+    /** Counts the outcome of a submission as that of a command. Any thread for a rejection. */
+    void submitted(SubmitOutcome<?> outcome) {
+        if (outcome instanceof SubmitOutcome.Rejected<?> refused) {
+            rejected(switch (refused.reason()) {
+                case NO_LEADER, NOT_UPGRADED, INTERRUPTED -> Outcome.Reason.NOT_LEADER; // it reached no leader
+                case OVERLOADED -> Outcome.Reason.OVERLOADED;
+                case TOO_LARGE -> Outcome.Reason.TOO_LARGE;
+                case DISK_FULL -> Outcome.Reason.DISK_FULL;
+                case STOPPED -> Outcome.Reason.STOPPED;
+            });
+        } else if (outcome instanceof SubmitOutcome.Applied) {
+            committed();
+        } else {
+            indeterminate();
+        }
+    }
+
     /** Times this read unless another one is being timed. */
     void readAsked(int slot, long maxAgeNs) {
         if (timedSlot == Slots.NONE && maxAgeNs != Reading.STALE.maxAgeNs()) {

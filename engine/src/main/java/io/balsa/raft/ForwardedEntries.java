@@ -25,21 +25,23 @@ final class ForwardedEntries implements Rows.Table {
     private final RaftLog log;
     private final Configurations configurations;
     private final Proposals<?> proposals;
+    private final Stages stages;
     private final Queue<Entry> queue = new ArrayDeque<>();
     private final UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
     private final PartAssembly[] assemblies = new PartAssembly[Rows.MAX];
-    /** For each peer, the index of its newest entry, and the commit index that it has no more need to hear of. */
+    /** For each peer, the index of its newest entry, and the last commit index that was announced to it. */
     private final long[] awaitedIndex = new long[Rows.MAX];
     private final long[] announcedIndex = new long[Rows.MAX];
     /** Bit {@code i}: the peer in that row waits for a commit. */
     private long waiting;
     private long queuedBytes;
 
-    private record Entry(int row, byte[] bytes) {
+    private record Entry(int row, byte[] bytes, long offeredNs) {
     }
 
     ForwardedEntries(RaftConfig config, RaftCore core, RaftLog log, Configurations configurations, Rows rows,
-                     Proposals<?> proposals) {
+                     Proposals<?> proposals, Stages stages) {
+        this.stages = stages;
         this.config = config;
         this.core = core;
         this.log = log;
@@ -92,7 +94,7 @@ final class ForwardedEntries implements Rows.Table {
             return false;
         }
         queuedBytes += entry.length;
-        return queue.add(new Entry(row, entry));
+        return queue.add(new Entry(row, entry, stages.stamp()));
     }
 
     boolean areWaiting() {
@@ -121,6 +123,7 @@ final class ForwardedEntries implements Rows.Table {
         final long index = core.propose();
         view.wrap(entry.bytes);
         AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.SESSION, view, 0, entry.bytes.length));
+        stages.appended(index, entry.offeredNs);
         if (entry.row != OWN) {
             if ((waiting >>> entry.row & 1) == 0) {
                 announcedIndex[entry.row] = index - 1;

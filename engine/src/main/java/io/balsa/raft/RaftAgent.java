@@ -172,9 +172,10 @@ public final class RaftAgent<R> {
             : new Proposals<>(config, core, log, reads, slots, callers, stages);
         applier.answerTo(proposals);
         if (stateMachine instanceof SessionMachine<R> sessions) {
-            forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals);
+            forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages);
             submissions = new Submissions(config, new LeaderRoute(core, links, credentials, outbox, forwarded),
-                sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong());
+                sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
+                callers.meters(), stages);
             applier.answerTo(submissions);
         } else {
             forwarded = null;
@@ -505,7 +506,7 @@ public final class RaftAgent<R> {
 
     /** Returns what this node has counted so far, with the status that was just taken. */
     RaftMetrics metrics(RaftStatus status) {
-        return meters.read(status, events.diskIsFull(), nowNs);
+        return meters.read(status, events.diskIsFull(), submissions == null ? 0 : submissions.size(), nowNs);
     }
 
     private Members newestMembers() {

@@ -19,6 +19,7 @@ final class Submissions {
     private final SubmissionQueue queue;
     private final LeaderRoute route;
     private final SessionLimits limits;
+    private final Stages stages;
     private final long origin;
     private final long resendNs;
     private final Queue<Submission<?>> awaitingSession = new ArrayDeque<>();
@@ -32,11 +33,13 @@ final class Submissions {
     private Submission<Long> opening;
 
     /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
-    Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin) {
+    Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin, CallMeters meters,
+                Stages stages) {
+        this.stages = stages;
         this.route = route;
         this.limits = limits;
         this.origin = origin;
-        queue = new SubmissionQueue(config);
+        queue = new SubmissionQueue(config, meters);
         resendNs = config.electionTimeout().toNanos();
     }
 
@@ -122,6 +125,11 @@ final class Submissions {
         return submission.sentBytes == submission.entry.length;
     }
 
+    /** How many have no outcome yet. */
+    int size() {
+        return queue.size();
+    }
+
     boolean haveUnsent() {
         return !unsent.isEmpty();
     }
@@ -154,11 +162,22 @@ final class Submissions {
         }
         queue.release(submission);
         submission.abandon(obstacle(), SubmitOutcome.Cause.TIMEOUT);
+        queue.count(submission);
         return true;
     }
 
     /** An entry of any member's submission was applied. */
-    void applied(SessionMachine.Answer answer) {
+    void applied(long index, SessionMachine.Answer answer) {
+        if (stages.follows(index)) {
+            final long appliedNs = stages.applied();
+            deliver(answer);
+            stages.answered(appliedNs);
+        } else {
+            deliver(answer);
+        }
+    }
+
+    private void deliver(SessionMachine.Answer answer) {
         final Submission<?> submission = answer.origin() == origin ? pending.remove(answer.ticket()) : null;
         if (submission == null) {
             return;
@@ -200,6 +219,7 @@ final class Submissions {
     private void finish(Submission<?> submission, SubmitOutcome<?> outcome) {
         queue.release(submission);
         submission.answer(outcome);
+        queue.count(submission);
     }
 
     /** The state was replaced by a snapshot's. */

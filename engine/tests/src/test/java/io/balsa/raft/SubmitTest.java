@@ -192,6 +192,17 @@ class SubmitTest {
     }
 
     @Test
+    void submissionsShowInTheMetrics() {
+        final CompletableFuture<SubmitOutcome<Long>> pending = appliedBehindItsBack();
+        submit(3, SHORT);
+        await(group.agent(3).submit(new byte[MAX_COMMAND], LONG));
+        assertFalse(pending.isDone());
+        final RaftMetrics.Calls calls = group.agent(3).metrics(group.agent(3).status()).calls();
+        assertEquals(List.of(1, 1L, 1L, 1L), List.of(calls.pending(), calls.committed(), calls.indeterminate(),
+            calls.rejected().get(Outcome.Reason.TOO_LARGE)));
+    }
+
+    @Test
     void aLeaderWithAFullDiskSaysSo() {
         startAtLevel2();
         group.logs.forEach(log -> log.room = RaftLog.Room.DISK_FULL);
