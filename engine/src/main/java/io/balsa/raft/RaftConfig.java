@@ -15,26 +15,35 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param nodeId            this node, one of {@code members}
  * @param members           the ids of all voters, 1 to 63 of them, 3, 5 or 7 in practice
- * @param electionTimeout   T: a follower that hears nothing campaigns after a time drawn from [T, 2T)
- * @param heartbeatInterval how often a leader speaks when it has nothing to say; at most a third of T
+ * @param electionTimeout   T: a follower that hears nothing campaigns after a time drawn from [T, 2T). 10 ms to 10
+ *                          min, 300 ms by default; keep it above the longest pause of collector and network
+ * @param heartbeatInterval how often a leader speaks when it has nothing to say; 1 ms to a third of T, 50 ms by
+ *                          default, so that two may be lost
  * @param preVote           ask before campaigning (thesis §9.6); off only in tests
  * @param checkQuorum       a leader that hears no majority for T steps down (thesis §6.2); off only in tests
  * @param noOpPerTerm       a new leader opens its term with a no-op, so that earlier entries commit at once and reads
  *                          can be served; off only where a test fixes the indexes of commands
  * @param maxCommandBytes   a longer command is refused with {@link Outcome.Reason#TOO_LARGE}; at most
  *                          {@link RaftLog#MAX_COMMAND_BYTES}, and no more than this node's log takes
- * @param windowBytes       per follower, how many bytes of entries may be sent and not yet durable over there
- * @param proposalBytes     how many bytes of commands may wait for the loop thread; a power of two
- * @param maxPending        how many commands and reads may be under way at once
- * @param applyBudget       how long one duty cycle may spend applying entries (at least one is applied)
+ * @param windowBytes       per follower, how many bytes of entries may be sent and not yet durable over there; at
+ *                          least 64 KiB, 4 MiB by default; a follower takes one window in a round trip at most
+ * @param proposalBytes     how many bytes of commands may wait for the loop thread; a power of two, 16 MiB by
+ *                          default; at least 8 times ({@code maxCommandBytes} + 64), for the ring that holds them
+ * @param maxPending        how many commands and reads may be under way at once, and as many submitted ones; 1 to
+ *                          1,048,576, 65,536 by default; more are refused, which bounds memory and waiting
+ * @param applyBudget       how long one duty cycle may spend applying entries (at least one is applied); 500
+ *                          microseconds by default, since messages wait meanwhile
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
- *                          entries, and one that differs from a majority stops; equal on all members; 0: never
+ *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
+ *                          1,024 by default
  * @param snapshotEveryBytes a snapshot is taken when the entries applied since the last one have this many bytes, as
- *                          they travel; 0: only when asked for
- * @param keepLogBytes      how much of the log before the newest snapshot is kept, for followers that lag behind
- * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot
+ *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much
+ * @param keepLogBytes      how much of the log before the newest snapshot is kept, for followers that lag behind;
+ *                          64 MiB by default
+ * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 64 MiB by default,
+ *                          which leaves network and disk to the log
  * @param diskStallTimeout  a leader whose own disk has made nothing durable for so long steps down; until then commits
- *                          go on through the followers
+ *                          go on through the followers; 10 ms to a day, 5 s by default
  * @param advertise         a short text shown to peers in their {@link RaftStatus}, such as this node's client address
  * @param unsafeRecovery    all members were told to go on with the longest log that is left, though entries that were
  *                          acknowledged may be lost; only under {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM},

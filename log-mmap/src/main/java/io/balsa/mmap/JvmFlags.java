@@ -13,6 +13,7 @@ import io.balsa.raft.spi.RaftException;
 final class JvmFlags {
     /** JDK 23 to 25 warn at most, unless they are told otherwise. */
     private static final int LAST_TO_ALLOW_UNSAFE = 25;
+    private static final int FIRST_TO_WARN_OF_UNSAFE = 24;
 
     private JvmFlags() {
     }
@@ -33,6 +34,11 @@ final class JvmFlags {
         if (!missing.isEmpty()) {
             if (!base.isExported("jdk.internal.ref", ours)) { // works without it, but Chronicle Queue prints a warning
                 missing.add("--add-exports java.base/jdk.internal.ref=ALL-UNNAMED");
+            }
+            // With these the JVM prints no warning, and one that refuses sun.misc.Unsafe needs no second attempt.
+            missing.add("--enable-native-access=ALL-UNNAMED");
+            if (Runtime.version().feature() >= FIRST_TO_WARN_OF_UNSAFE) {
+                missing.add("--sun-misc-unsafe-memory-access=allow");
             }
             throw new RaftException("the memory-mapped log needs JVM flags that are missing; start java with: "
                 + String.join(" ", missing));

@@ -129,6 +129,7 @@ public final class AeronTransport implements Transport {
     }
 
     static AeronTransport open(AeronConfig config, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
+        LibraryVersions.require();
         requireAccessToMemory();
         return new AeronTransport(config, names, tuning);
     }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.LibraryVersions;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.RaftConfig;
@@ -55,6 +57,7 @@ public final class BalsaNode {
     private MmapConfig log = MmapConfig.defaults();
     private Consumer<RaftConfig.Builder> raftChange = defaults -> {};
     private Consumer<AeronConfig.Builder> networkChange = defaults -> {};
+    private Consumer<RaftNode<?>> afterStart = node -> {};
 
     private BalsaNode(int id, Path dir) {
         this.id = id;
@@ -75,6 +78,16 @@ public final class BalsaNode {
         final BalsaNode node = new BalsaNode(id, dir);
         members.forEach((member, address) -> node.members.put(member, endpoint(member, address)));
         return node;
+    }
+
+    /**
+     * Describes a group of one for development, on free ports of loopback. Its state survives restarts in {@code dir},
+     * and it leads when {@link #start} returns. Its cluster is {@code "development"}, so the directory of another group
+     * is refused.
+     */
+    public static BalsaNode development(Path dir) {
+        return of(0, LoopbackPorts.addresses(1), dir).cluster("development").bootstrap(true)
+            .afterStart(node -> Elections.awaitLeader(List.of(node)));
     }
 
     private static Endpoint endpoint(int member, String address) {
@@ -180,8 +193,24 @@ public final class BalsaNode {
                     + " was empty: node " + id + " follows but does not vote, since it may have forgotten votes; start "
                     + "with bootstrap(true) only when the whole group is new");
             }
-            return node.start(machine);
+            return started(node.start(machine));
         }
+    }
+
+    private <R> RaftNode<R> started(RaftNode<R> node) {
+        try {
+            afterStart.accept(node);
+            return node;
+        } catch (RuntimeException | Error e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    /** Names what {@link #start} does last. If it throws, the member is closed. */
+    BalsaNode afterStart(Consumer<RaftNode<?>> action) {
+        afterStart = action;
+        return this;
     }
 
     /**
@@ -211,6 +240,7 @@ public final class BalsaNode {
             throw new IllegalArgumentException("joining: a server that joins a group neither founds nor rebuilds it; "
                 + "leave bootstrap and rebuild out");
         }
+        LibraryVersions.require();
         MmapStorage.requireJvmFlags();
         final NodeDirectory directory = NodeDirectory.look(dir, id, clusterId, durability);
         if (recovers) {

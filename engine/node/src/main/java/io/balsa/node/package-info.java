@@ -6,6 +6,7 @@
  *                                \                            /
  *                                 open() ---&gt; OpenNode --- start(machine)
  *
+ *  LocalGroup      several members in one JVM, for tests
  *  NodeDirectory   finds out whose the directory is, formats or empties it
  *
  *  Amounts  ExitStatus   what Balsa's command lines have in common

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
@@ -122,7 +123,8 @@ final class BalsaNodeTest {
         final String said = OneStart.inAnotherProcess(false, alone.get(0), dir(0));
         assertTrue(said.startsWith("RaftException"), said);
         assertTrue(said.contains("--add-opens java.base/jdk.internal.misc=ALL-UNNAMED"), said);
-        assertTrue(said.contains("--add-exports java.base/jdk.internal.ref=ALL-UNNAMED"), said);
+        Files.readAllLines(Path.of("bin/jvm.args")).stream().filter(line -> line.startsWith("--"))
+            .forEach(flag -> assertTrue(said.contains(flag.replace("=java.base", " java.base")), said));
         assertFalse(Files.exists(dir(0)));
         assertEquals(1, commitAlone(BalsaNode.of(0, alone, dir(0)).bootstrap(true)));
     }
@@ -290,6 +292,16 @@ final class BalsaNodeTest {
         try (OpenNode rebuilt = BalsaNode.of(0, members, dir(0)).rebuild(true).open()) {
             assertEquals(OpenNode.Preparation.EMPTIED, rebuilt.preparation());
             assertEquals(Storage.Standing.VOTE_LOST, rebuilt.storage().identity().standing());
+        }
+    }
+
+    @Test
+    void aTransportThatLacksAMemberIsRefusedAtTheStart() {
+        final Map<Integer, String> members = Loopback.members(2);
+        try (OpenNode ofTwo = BalsaNode.of(0, members, dir(0)).bootstrap(true).open();
+             OpenNode ofOne = BalsaNode.of(0, alone, dir(1)).bootstrap(true).open()) {
+            assertRefused("the transport has no address for it", () -> RaftNode
+                .start(RaftConfig.of(0, members.keySet()), ofTwo.storage(), ofOne.transport(), new Counter()));
         }
     }
 

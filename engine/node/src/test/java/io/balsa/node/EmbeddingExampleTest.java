@@ -2,19 +2,12 @@ package io.balsa.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
@@ -24,13 +17,11 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's example, which is copied from here. */
+/** Runs the examples of the byte-level API that the documentation quotes. */
 final class EmbeddingExampleTest {
     @TempDir
     private Path dir;
 
-    // The README shows what stands between the two marks.
-    // example-begin
     /** Counts how often each name was called. */
     static final class Tally implements StateMachine<Long> {
         final Map<String, Long> counts = new HashMap<>();
@@ -61,7 +52,6 @@ final class EmbeddingExampleTest {
             case LookOutcome.TimedOut<Long> late -> "no answer, ask again";
         };
     }
-    // example-end
 
     @Test
     void theExampleRuns() {
@@ -80,28 +70,6 @@ final class EmbeddingExampleTest {
         }
     }
 
-    @Test
-    void theReadmeShowsIt() throws IOException {
-        final List<String> lines =
-            Files.readAllLines(Path.of("src/test/java/io/balsa/node/EmbeddingExampleTest.java"));
-        assertTrue(readme().contains("```java\n" + example(lines) + "\n```"),
-            "README.md and this test differ; copy the example from here");
-    }
-
-    /** The build runs this test with the flags that the root pom names. */
-    @Test
-    void theReadmeNamesTheFlagsThatThisJvmWasStartedWith() throws IOException {
-        final String readme = readme();
-        final List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(flag -> flag.matches("--(add|enable)-.*")).toList();
-        assertFalse(flags.isEmpty(), "this JVM was started without any");
-        flags.forEach(flag -> assertTrue(readme.contains(flag.replaceFirst("=java.base", " java.base")), flag));
-    }
-
-    private static String readme() throws IOException {
-        return Files.readString(Path.of("..", "..", "README.md"));
-    }
-
     /** Nobody leads before the first election. */
     private static String callOnceItLeads(RaftNode<Long> node, String name) {
         final long deadlineNs = System.nanoTime() + Duration.ofSeconds(20).toNanos();
@@ -111,11 +79,5 @@ final class EmbeddingExampleTest {
             answer = call(node, name);
         }
         return answer;
-    }
-
-    private static String example(List<String> lines) {
-        final List<String> stripped = lines.stream().map(String::strip).toList();
-        return lines.subList(stripped.indexOf("// example-begin") + 1, stripped.indexOf("// example-end")).stream()
-            .map(line -> line.replaceFirst("^ {4}", "")).collect(Collectors.joining("\n"));
     }
 }

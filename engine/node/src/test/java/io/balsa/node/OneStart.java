@@ -9,12 +9,6 @@ import java.util.Map;
 
 /** A process that tries to start a member once. It ends by itself only if the attempt leaves no thread behind. */
 final class OneStart {
-    private static final List<String> FLAGS = List.of(
-        "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED",
-        "--add-opens", "java.base/java.lang.reflect=ALL-UNNAMED",
-        "--add-exports", "java.base/sun.nio.ch=ALL-UNNAMED",
-        "--add-exports", "java.base/jdk.internal.ref=ALL-UNNAMED");
-
     private OneStart() {
     }
 
@@ -33,7 +27,7 @@ final class OneStart {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         if (withFlags) {
-            command.addAll(FLAGS);
+            command.add("@bin/jvm.args");
         }
         command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
             OneStart.class.getName(), address, dir.toString()));

@@ -20,6 +20,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.checks.JvmAccess;
 import io.balsa.raft.testkit.page.Recording.Note;
 import io.balsa.raft.testkit.page.RunPage;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -199,6 +200,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
      * @param service what runs on the servers, where it has to do with snapshots
      */
     public SimLab(Options options, long seed, LabService<R> service, boolean transcribed) {
+        JvmAccess.require();
         this.random = new SplittableRandom(seed);
         this.transcript = new Transcript(transcribed);
         this.world = new SimWorld<>(options.setup(), server -> service.start(server, new SnapshotsOf(server)),

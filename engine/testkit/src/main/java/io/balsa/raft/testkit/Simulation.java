@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.checks.JvmAccess;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
@@ -36,6 +37,7 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
                             Durability durability, LongFunction<String> replay, int newcomers,
                             boolean readings, Optional<Codec<R>> replies) {
     public Simulation {
+        JvmAccess.require();
         groupSizes = List.copyOf(groupSizes);
     }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.raft.spi.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Exchanger;
@@ -23,8 +23,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.checks.JvmAccess;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +64,11 @@ public abstract class StateMachineContract<R> {
             commands.add(command(random, number));
         }
         expected = new Life(newMachine()).applyAll();
+    }
+
+    @BeforeAll
+    static void requireJvmFlag() {
+        JvmAccess.require();
     }
 
     @Test
@@ -285,7 +294,7 @@ public abstract class StateMachineContract<R> {
     }
 
     private StateMachine.View viewOf(StateMachine<R> machine) {
-        final var view = machine.freeze();
+        final Optional<StateMachine.View> view = machine.freeze();
         assumeTrue(view.isPresent(), "this machine takes no snapshots");
         return view.orElseThrow();
     }

@@ -1,0 +1,50 @@
+package io.balsa.node;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+
+/** Waits for members of this JVM to elect a leader. */
+final class Elections {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final long POLL_NS = 5_000_000;
+
+    private Elections() {
+    }
+
+    /** Returns the id of the leader, once all these members follow it at the newest level. */
+    static int awaitLeader(Collection<RaftNode<?>> nodes) {
+        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            final List<RaftStatus> all = nodes.stream().map(RaftNode::status).toList();
+            for (final RaftStatus one : all) {
+                if (one.failure().isPresent()) {
+                    throw new RaftException("node " + one.nodeId() + " has stopped: " + one.failure().get());
+                }
+                if (one.role() == Role.LEADER && all.stream().allMatch(other -> follows(other, one))) {
+                    return one.nodeId();
+                }
+            }
+            if (Thread.currentThread().isInterrupted()) {
+                throw new RaftException("interrupted while waiting for a leader");
+            }
+            if (System.nanoTime() - deadlineNs >= 0) {
+                throw new RaftException("nodes " + all.stream().map(RaftStatus::nodeId).toList() + " have no leader"
+                    + " after " + PATIENCE.toSeconds() + " s; start a majority of the members");
+            }
+            LockSupport.parkNanos(POLL_NS);
+        }
+    }
+
+    private static boolean follows(RaftStatus member, RaftStatus leader) {
+        return member.removed() || member.leaderId() == leader.nodeId() && member.term() == leader.term()
+            && member.members().membership().level() == Membership.NEWEST_LEVEL;
+    }
+}

@@ -1,0 +1,138 @@
+package io.balsa.node;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Runs a whole group in this JVM for a test, with real logs and UDP on loopback. For one thread at a time; the members
+ * themselves take calls from any.
+ *
+ * <pre>{@code LocalGroup.start(3, dir, member -> member.start(new Tally()))}</pre>
+ *
+ * @param <M> what runs on each member: a {@link RaftNode}, or a service around one
+ */
+public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable {
+    private final Map<Integer, String> addresses;
+    private final Path dir;
+    private final Starter<M> starter;
+    private final Map<Integer, M> members = new TreeMap<>();
+    private final Map<Integer, RaftNode<?>> nodes = new TreeMap<>();
+
+    /** Starts one member with a new, empty state machine. */
+    @FunctionalInterface
+    public interface Starter<M> {
+        /** Calls {@link BalsaNode#start} on the description, whose options it may change first. */
+        M start(BalsaNode member) throws IOException;
+    }
+
+    private LocalGroup(int size, Path dir, Starter<M> starter) {
+        addresses = LoopbackPorts.addresses(size);
+        this.dir = dir;
+        this.starter = starter;
+    }
+
+    /**
+     * Starts members 0 to {@code size - 1} and waits for their leader. A start that fails closes them all.
+     *
+     * @param dir gets a directory for each member; a group of the same size that ran there continues
+     */
+    public static <M extends AutoCloseable> LocalGroup<M> start(int size, Path dir, Starter<M> starter) {
+        if (size < 1 || size > Membership.MOST_MEMBERS) {
+            throw new IllegalArgumentException("size: 1 to " + Membership.MOST_MEMBERS + " members, not " + size);
+        }
+        final LocalGroup<M> group = new LocalGroup<>(size, dir, starter);
+        try {
+            IntStream.range(0, size).forEach(group::restart);
+            group.leaderId();
+            return group;
+        } catch (RuntimeException | Error e) {
+            try (group) {
+                throw e;
+            }
+        }
+    }
+
+    /** Returns a member that runs. */
+    public M member(int id) {
+        final M member = members.get(known(id));
+        if (member == null) {
+            throw new IllegalStateException("member " + id + " is stopped; restart it first");
+        }
+        return member;
+    }
+
+    /**
+     * Waits until all running members follow one leader, and returns its id.
+     *
+     * @throws RaftException after a minute, or when a member has stopped by itself
+     */
+    public int leaderId() {
+        return Elections.awaitLeader(nodes.values());
+    }
+
+    /** Returns the member of {@link #leaderId}. */
+    public M leader() {
+        return member(leaderId());
+    }
+
+    /** Closes a member, if it runs, and keeps its directory. */
+    public void stop(int id) {
+        final RaftNode<?> node = nodes.remove(known(id));
+        final M member = members.remove(id);
+        try (node) {
+            if (member != null) {
+                member.close();
+            }
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new RaftException("member " + id + " could not be closed: " + e, e);
+        }
+    }
+
+    /** Starts a member on its directory, after closing it if it runs. */
+    public void restart(int id) {
+        stop(id);
+        try {
+            members.put(id, starter.start(BalsaNode.of(id, addresses, dir.resolve("node" + id)).cluster("local")
+                .bootstrap(true).afterStart(node -> nodes.put(id, node))));
+        } catch (IOException e) {
+            throw new UncheckedIOException("member " + id + " could not be started", e);
+        }
+        if (!nodes.containsKey(id)) {
+            throw new IllegalArgumentException("starter: it must call start on the BalsaNode that it is given");
+        }
+    }
+
+    private int known(int id) {
+        if (!addresses.containsKey(id)) {
+            throw new IllegalArgumentException("id: one of " + addresses.keySet() + ", not " + id);
+        }
+        return id;
+    }
+
+    /** Closes all members. */
+    @Override
+    public void close() {
+        closeFrom(0);
+    }
+
+    private void closeFrom(int id) {
+        if (id < addresses.size()) {
+            try {
+                stop(id);
+            } finally {
+                closeFrom(id + 1);
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.balsa.aeron;
+
+import java.lang.module.ModuleDescriptor.Version;
+import java.util.Optional;
+
+import io.balsa.raft.spi.TransportException;
+import org.jspecify.annotations.NullMarked;
+
+/** Refuses versions of Agrona and Aeron that would fail later with a {@link NoSuchMethodError}. */
+@NullMarked
+public final class LibraryVersions {
+    /** The version that the oldest Aeron is built on. */
+    private static final String OLDEST_AGRONA = "2.4.1";
+    private static final String OLDEST_AERON = "1.51.0";
+    private static final String ADVICE = "; import io.balsa:bom first in dependencyManagement";
+
+    private LibraryVersions() {
+    }
+
+    /**
+     * Checks the versions that the libraries' manifests name. A library that was merged into another jar has lost its
+     * manifest, and passes.
+     *
+     * @throws TransportException with the version found and the version needed
+     */
+    public static void require() {
+        require(versionOf("org.agrona.DirectBuffer", "Agrona"), versionOf("io.aeron.Aeron", "Aeron"),
+            versionOf("io.aeron.driver.MediaDriver", "Aeron"));
+    }
+
+    static void require(Optional<String> agrona, Optional<String> client, Optional<String> driver) {
+        agrona.ifPresent(found -> requireAtLeast("org.agrona:agrona", found, OLDEST_AGRONA));
+        client.ifPresent(found -> requireAtLeast("io.aeron:aeron-client", found, OLDEST_AERON));
+        driver.ifPresent(found -> requireAtLeast("io.aeron:aeron-driver", found, OLDEST_AERON));
+        if (client.isPresent() && driver.isPresent() && !client.equals(driver)) {
+            throw new TransportException("the class path has aeron-client " + client.get() + " and aeron-driver "
+                + driver.get() + ", which must be of one version" + ADVICE);
+        }
+    }
+
+    private static void requireAtLeast(String library, String found, String oldest) {
+        final String numbers = found.replaceFirst("[^0-9.].*", "");
+        if (numbers.matches("\\d.*") && Version.parse(numbers).compareTo(Version.parse(oldest)) < 0) {
+            throw new TransportException(
+                "the class path has " + library + " " + found + ", Balsa needs " + oldest + " or newer" + ADVICE);
+        }
+    }
+
+    static Optional<String> versionOf(String className, String title) {
+        try {
+            return Optional.of(Class.forName(className, false, LibraryVersions.class.getClassLoader()).getPackage())
+                .filter(found -> title.equals(found.getImplementationTitle())).map(Package::getImplementationVersion);
+        } catch (ClassNotFoundException e) {
+            throw new TransportException("the class path lacks " + className + "; add all dependencies of"
+                + " io.balsa:transport-aeron", e);
+        }
+    }
+}
