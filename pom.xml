@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
@@ -8,6 +9,11 @@
   <packaging>pom</packaging>
   <name>balsa</name>
   <description>A low-latency Raft engine that a Java service embeds.</description>
+  <url>${balsa.repository}</url>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${balsa.repository}</connection>
+    <url>${balsa.repository}</url>
+  </scm>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
@@ -20,6 +26,8 @@
     <module>engine/node</module>
     <module>engine/monitor</module>
     <module>engine/tests</module>
+    <module>engine/typed</module>
+    <module>engine/bom</module>
     <module>kv</module>
     <module>mapreduce</module>
     <module>kv/deploy</module>
@@ -27,6 +35,8 @@
   </modules>
 
   <properties>
+    <!-- Balsa has no public host yet: this is the clone that it is built from. -->
+    <balsa.repository>file://${maven.multiModuleProjectDirectory}</balsa.repository>
     <java.level>21</java.level>
     <maven.compiler.release>${java.level}</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -286,10 +296,20 @@
                 kept = new File(ci, "signatures/" + project.getArtifactId());
                 project.getProperties().setProperty("ci.folder", ci.getPath());
                 project.getProperties().setProperty("signatures.skip", String.valueOf(!kept.exists()));
+                // Sources and Javadoc are packed only where the jars are published, which keeps "mvn verify" quick.
+                published = session.getGoals().contains("install") || session.getGoals().contains("deploy");
+                internal = project.getProperties().containsKey("maven.install.skip");
+                project.getProperties().setProperty("attachments.skip", String.valueOf(!published || internal));
                 toolchains = session.getContainer().lookup("org.apache.maven.toolchain.ToolchainManager");
                 jdk = toolchains.getToolchainFromBuildContext("jdk", session);
                 project.getProperties().setProperty("jdk.java", jdk.findTool("java"));
                 source(ci.getPath() + "/style/changed.bsh");
+                if (session.getUserProperties().containsKey("maven.test.skip")) { // a build for the jars alone
+                    project.getProperties().setProperty("style.skip", "true");
+                }
+                // From JDK 23 on, Javadoc would add 4 MB of fonts to each jar.
+                hasFonts = jdk.matchesRequirements(Collections.singletonMap("version", "[23,)"));
+                project.getProperties().setProperty("javadoc.fonts", hasFonts ? "--no-fonts" : "-quiet");
               </source>
             </configuration>
           </execution>
@@ -450,6 +470,42 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>licence</id>
+            <phase>process-resources</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources><resource><directory>${ci.folder}/..</directory><includes><include>LICENSE</include></includes></resource></resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.3.1</version>
+        <configuration><skipSource>${attachments.skip}</skipSource></configuration>
+        <executions><execution><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <skip>${attachments.skip}</skip>
+          <doclint>none</doclint>
+          <quiet>true</quiet>
+          <use>false</use>
+          <legacyMode>true</legacyMode>
+          <detectOfflineLinks>false</detectOfflineLinks>
+          <excludePackageNames>*.wire:*.spark</excludePackageNames>
+          <additionalOptions>${javadoc.fonts}</additionalOptions>
+          <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
+        </configuration>
+        <executions><execution><phase>verify</phase><goals><goal>jar</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
@@ -482,6 +538,14 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- a build for the jars alone, without Error Prone: javac ignores an unknown -XD option and its value -->
+      <id>jars-only</id>
+      <activation><property><name>maven.test.skip</name></property></activation>
+      <properties>
+        <errorprone>-XDunused=</errorprone>
+      </properties>
+    </profile>
     <profile>
       <!-- long runs: -Psoak verify -Dseeds=N -->
       <id>soak</id>

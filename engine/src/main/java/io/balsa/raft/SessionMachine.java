@@ -114,7 +114,7 @@ class SessionMachine<R> implements StateMachine<R> {
     }
 
     /** The same around a machine that is told the time. */
-    static final class WithTime<R> extends SessionMachine<R> implements Timed {
+    static final class WithTime<R> extends SessionMachine<R> implements Timed.Delegate {
         private final Timed timed;
 
         WithTime(StateMachine<R> machine, Codec<R> codec, SessionLimits limits) {
@@ -123,23 +123,8 @@ class SessionMachine<R> implements StateMachine<R> {
         }
 
         @Override
-        public void onTime(long index, long millis) {
-            timed.onTime(index, millis);
-        }
-
-        @Override
-        public long now() {
-            return timed.now();
-        }
-
-        @Override
-        public long wakeAt() {
-            return timed.wakeAt();
-        }
-
-        @Override
-        public long ownClock() {
-            return timed.ownClock();
+        public Timed timed() {
+            return timed;
         }
     }
 }

@@ -47,7 +47,7 @@ final class TidyTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final List<String> MODULES =
         List.of("engine", "engine/testkit", "engine/tests", "engine/node", "transport-aeron", "log-mmap", "kv",
-            "engine/monitor", "mapreduce", "benchmarks");
+            "engine/monitor", "mapreduce", "engine/typed", "benchmarks");
 
     @Test
     void theCoreNeedsTheLanguageAndItselfOnly() {

@@ -42,4 +42,30 @@ public interface Timed {
     default long ownClock() {
         return System.currentTimeMillis();
     }
+
+    /** Passes all calls on, for a state machine that wraps a timed one. */
+    interface Delegate extends Timed {
+        /** Returns the wrapped machine. */
+        Timed timed();
+
+        @Override
+        default void onTime(long index, long millis) {
+            timed().onTime(index, millis);
+        }
+
+        @Override
+        default long now() {
+            return timed().now();
+        }
+
+        @Override
+        default long wakeAt() {
+            return timed().wakeAt();
+        }
+
+        @Override
+        default long ownClock() {
+            return timed().ownClock();
+        }
+    }
 }

@@ -1,0 +1,73 @@
+package exchange;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+import io.balsa.node.BalsaNode;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.RaftEvent;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.TypedMachine;
+import io.balsa.typed.TypedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The smallest replicated state, as the documentation quotes it. */
+@Timeout(120)
+class TallyTest {
+    private final Duration timeout = Duration.ofSeconds(60);
+
+    sealed interface Command {}
+    record Add(String name, long amount) implements Command {}
+    static final class Tally implements TypedMachine<Command, Long, Map<String, Long>> {
+        Map<String, Long> sums = new TreeMap<>();
+        public Long apply(Command command) {
+            return switch (command) { case Add add -> sums.merge(add.name(), add.amount(), Long::sum); };
+        }
+        public Map<String, Long> snapshot() { return new TreeMap<>(sums); }
+        public void restore(Map<String, Long> state) { sums = new TreeMap<>(state); }
+    }
+
+    @Test
+    void aMember(@TempDir Path dir) {
+        final int id = 0;
+        final Map<Integer, String> members = Map.of(id, "127.0.0.1:" + FreePorts.neighbours(2));
+        for (final boolean firstStart : List.of(true, false)) {
+            Tally tally = new Tally();
+            BalsaNode member = BalsaNode.of(id, members, dir).cluster("tally").bootstrap(firstStart);
+            TypedNode<Command, Long> node = TypedNode.start(member, tally);
+            long sum = node.submit(new Add("ada", 5), timeout).orElseThrow(); // at any member, exactly once
+            long now = node.read(() -> tally.sums.get("ada"), timeout);       // linearizable
+            node.raft().takeSnapshot().join();
+            node.close();
+            assertEquals(firstStart ? List.of(5L, 5L) : List.of(10L, 10L), List.of(sum, now));
+        }
+    }
+
+    @Test
+    void aSessionAndAListener(@TempDir Path dir) throws InterruptedException {
+        TypedNode<Command, Long> node = TypedNode.start(BalsaNode.development(dir), new Tally());
+        try (node) {
+            long session = node.openSession(timeout).orElseThrow();
+            SubmitOutcome<Long> outcome = node.submit(new CommandId(session, 1), new Add("ada", 5), timeout);
+            assertEquals(5, outcome.orElseThrow());
+            assertEquals(outcome, node.submit(new CommandId(session, 1), new Add("ada", 5), timeout));
+
+            final BlockingQueue<Role> roles = new LinkedBlockingQueue<>();
+            node.raft().addListener((event, at) -> {
+                if (event instanceof RaftEvent.RoleChanged changed) { roles.add(changed.role()); }
+            });
+            assertEquals(Role.LEADER, roles.take());
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.balsa.typed;
+
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
+
+/**
+ * A replicated state whose commands, replies and snapshots are values that {@link RecordCodec} stores. The rules of
+ * {@link StateMachine} hold: it starts empty, is called by one thread at a time, and depends on the commands alone.
+ * Implement {@link Timed} as well for a time that all members agree on.
+ *
+ * @param <C> the commands; best a sealed interface of records, which can grow
+ * @param <R> the replies
+ * @param <S> the whole state
+ */
+public interface TypedMachine<C, R, S> {
+    /**
+     * Applies one committed command. An exception stops every member at this command, so check arguments in the
+     * record's constructor, and express a refusal as a reply.
+     */
+    R apply(C command);
+
+    /**
+     * Returns the state as a value that later commands leave unchanged: a copy, or a persistent collection. Commands
+     * wait for this call; the value is written by another thread.
+     */
+    S snapshot();
+
+    /** Replaces the whole state by that of a snapshot. */
+    void restore(S state);
+
+    /** As {@link StateMachine#stateHash()}. */
+    default long stateHash() {
+        return StateMachine.NO_HASH;
+    }
+}

@@ -1,0 +1,67 @@
+package io.balsa.typed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+/** Keeps the texts that embedders copy from in step with what the build runs. */
+class PublishedTextsTest {
+    private static final String EXAMPLE = "engine/example/src/";
+
+    /** Returns a file, or all files of a folder, without indentation. */
+    private static String read(String path) throws IOException {
+        final StringBuilder text = new StringBuilder();
+        try (Stream<Path> files = Files.walk(Path.of("../..", path))) {
+            for (final Path file : files.filter(Files::isRegularFile).toList()) {
+                text.append(Files.readString(file).replaceAll("(?m)^ +", ""));
+            }
+        }
+        return text.toString();
+    }
+
+    private static List<String> all(String regex, String text) {
+        final List<String> found = Pattern.compile(regex).matcher(text).results().map(one -> one.group(1)).toList();
+        assertFalse(found.isEmpty(), regex);
+        return found;
+    }
+
+    @Test
+    void eachJavaSnippetIsAnExcerpt() throws IOException {
+        final String sources = read(EXAMPLE) + read("engine/node/src/test/java");
+        final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
+        all("(?s)```java\n(.*?)\n```", embedIt + read("docs/embedding.md"))
+            .forEach(snippet -> assertTrue(sources.contains(snippet), snippet));
+    }
+
+    @Test
+    void theExampleStaysShort() throws IOException {
+        final long lines = read(EXAMPLE + "main").lines().count();
+        assertTrue(lines <= 150, lines + " lines");
+    }
+
+    @Test
+    void theExampleRunsWithTheFlagsOfTheArgumentFile() throws IOException {
+        assertEquals(all("(?m)^(-.*)", read("engine/node/bin/jvm.args")),
+            all("\\s(-[-D]\\w\\S*)", read("engine/example/pom.xml")));
+    }
+
+    @Test
+    void theBomNamesTheLibrariesAndVersionsOfTheBuild() throws IOException {
+        final String root = read("pom.xml");
+        final String bom = read("engine/bom/pom.xml");
+        for (final String regex : List.of("(?m)^<version>(.*)</version>\n<packaging>", "<aeron.version>(.*?)<",
+            "<agrona.version>(.*?)<", "<balsa.repository>(.*?)<")) {
+            assertEquals(all(regex, root), all(regex, bom));
+        }
+        all("io.balsa</groupId>(<artifactId>.*?<)", root).forEach(name -> assertTrue(bom.contains(name), name));
+    }
+}
