@@ -39,6 +39,8 @@ final class Channels implements StoreListener {
     private static final int OVERHEAD_BYTES = 256;
     /** What a message takes in the queue of one subscriber, about. */
     private static final int DELIVERY_BYTES = 48;
+    /** A socket loop matches a channel against the patterns only within this many steps. */
+    private static final long LOOP_STEPS = 1 << 20;
     private static final long EVENT_INDEX = -1;
     private static final long THREAD_IDLE_SECONDS = 60;
     private static final long BURST_NS = TimeUnit.SECONDS.toNanos(1);
@@ -209,14 +211,33 @@ final class Channels implements StoreListener {
         return table(patterns).size();
     }
 
-    /** Has a PUBLISH answer how many subscriptions at this node get it, counted before any can react to it. */
+    /**
+     * Makes a PUBLISH answer how many subscriptions at this node get it. They are counted before any can react to it,
+     * unless matching could hold up the socket loop.
+     */
     Slot counting(Slot slot) {
         if (subscribers.isEmpty() || !(slot.call instanceof Call.Update(Command command))
             || !command.name().equals("PUBLISH")) {
             return slot;
         }
-        final KvReply count = new KvReply.Int(receivers(command.arguments().get(1)));
+        final byte[] channel = command.arguments().get(1);
+        if (isSlowToMatch(channel)) {
+            return slot.shownSlowlyAs(
+                reply -> reply instanceof KvReply.Int ? new KvReply.Int(receivers(channel)) : reply);
+        }
+        final KvReply count = new KvReply.Int(receivers(channel));
         return slot.shownAs(reply -> reply instanceof KvReply.Int ? count : reply);
+    }
+
+    private boolean isSlowToMatch(byte[] channel) {
+        long steps = 0;
+        for (final String pattern : byPattern.keySet()) {
+            steps += (pattern.length() + 1L) * (channel.length + 1L);
+            if (steps > LOOP_STEPS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private int receivers(byte[] channel) {

@@ -26,6 +26,7 @@ final class Slot {
     KvReply reply;
     /** Makes the client's reply of the answer, in the order of the connection; null where they are the same. */
     UnaryOperator<KvReply> shown;
+    private boolean isShownSlowly;
 
     private Slot(Call call, boolean numberedHere) {
         this.call = call;
@@ -55,6 +56,12 @@ final class Slot {
         return this;
     }
 
+    /** As {@link #shownAs}, with a function that {@link #takesTime}. */
+    Slot shownSlowlyAs(UnaryOperator<KvReply> how) {
+        isShownSlowly = true;
+        return shownAs(how);
+    }
+
     /** Tells whether the leader runs it on a view, which has to show the writes before it. */
     boolean runsAtLeader() {
         return call instanceof Call.Update update && update.command().runsAtLeader();
@@ -62,7 +69,7 @@ final class Slot {
 
     /** Tells whether it may keep a thread busy for long, which the loop of many connections must not be. */
     boolean takesTime() {
-        return call instanceof Call.Range || runsAtLeader()
+        return isShownSlowly || call instanceof Call.Range || runsAtLeader()
             || (call instanceof Call.Point(Command command) && command.needs(Needs.EFFORT));
     }
 

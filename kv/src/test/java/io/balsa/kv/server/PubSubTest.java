@@ -4,7 +4,9 @@ import static io.balsa.kv.server.GuardedNodes.FOLLOWER;
 import static io.balsa.kv.server.GuardedNodes.LEADER;
 import static io.balsa.kv.server.GuardedNodes.ask;
 import static io.balsa.kv.server.GuardedNodes.assertStarts;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.balsa.kv.resp.Call;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.KvStateMachine;
@@ -65,6 +68,20 @@ class PubSubTest {
         assertEquals("+RESET", ask(reader, "RESET"));
         assertEquals(0L, ask(reader, "PUBLISH news more"));
         assertEquals("+PONG", ask(reader, "PING"));
+    }
+
+    @Test
+    void aCostlyCountOfReceiversLeavesTheSocketLoop() throws IOException {
+        final String channel = "n".repeat(500_000);
+        final Channels channels = new Channels(nodes.cluster.machines.getFirst()::users, 1 << 20);
+        final Subscriber subscriber = new Subscriber(channels, null, () -> {}, () -> {});
+        channels.add(List.of(new Channels.Subscription(subscriber, true, "*nn", 0)));
+        final Command publish =
+            Command.call(Stream.of("PUBLISH", channel, "1").map(word -> word.getBytes(UTF_8)).toList());
+        assertTrue(channels.counting(Slot.of(new Call.Update(publish))).takesTime());
+
+        ask(reader, "PSUBSCRIBE *nn");
+        assertEquals(1L, nodes.client(FOLLOWER).ask("PUBLISH", channel, "1"));
     }
 
     @Test
