@@ -1,5 +1,6 @@
 package io.balsa.kv.cli;
 
+import io.balsa.node.ShutdownLogging;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -12,7 +12,6 @@ import io.balsa.raft.Reading;
 /** The commands a node understands, their arguments and limits. Holds no state. */
 public final class RequestParser {
     private static final int LONGEST_NAME = 32;
-    private static final int DATABASES_OF_REDIS = 16;
 
     private RequestParser() {
     }
@@ -45,7 +44,7 @@ public final class RequestParser {
             }
             case "ECHO" -> immediate(new KvReply.Bulk(exactly(1, name, words).get(1)));
             case "QUIT" -> Request.Control.QUIT;
-            case "SELECT" -> select(exactly(1, name, words).get(1));
+            case "SELECT" -> new Request.OfConnection.Select(integer(exactly(1, name, words).get(1)) == 0);
             case "RESET" -> {
                 exactly(0, name, words);
                 yield new Request.OfConnection.Reset();
@@ -95,15 +94,6 @@ public final class RequestParser {
             case "BALSA.LEADER" -> GroupWords.leader(words);
             default -> throw new Refusal(TextWords.unknownCommand(words));
         };
-    }
-
-    /** A client that names a database which Redis has by default means the keys in it from here on. */
-    private static Request select(byte[] database) throws Refusal {
-        final long number = integer(database);
-        if (number < 0 || number >= DATABASES_OF_REDIS) {
-            throw new Refusal("DB index is out of range");
-        }
-        return new Request.OfConnection.Select(number == 0);
     }
 
     private static long integer(byte[] text) throws Refusal {

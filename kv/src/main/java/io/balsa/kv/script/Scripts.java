@@ -99,6 +99,7 @@ public final class Scripts {
     private Budget budgetOfRun() {
         final long startNs = clockNs.getAsLong();
         return new Budget(steps, runBytes, () -> {
+            Thread.yield(); // other virtual threads may wait for this carrier
             if (clockNs.getAsLong() - startNs > TimeUnit.SECONDS.toNanos(RUN_SECONDS)) {
                 throw Budget.exceeded(RUN_SECONDS + " seconds");
             }

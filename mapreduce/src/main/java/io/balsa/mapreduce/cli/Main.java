@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.cli;
 
+import io.balsa.node.ShutdownLogging;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -29,6 +30,7 @@ public final class Main implements Runnable {
     /** Runs one command and ends the process with its exit status. */
     public static void main(String[] args) {
         System.setProperty("java.util.logging.SimpleFormatter.format", "mr: %5$s%n"); // one line, like all messages
+        System.getProperties().putIfAbsent("java.util.logging.manager", ShutdownLogging.class.getName());
         // An address may change while a process runs; the JDK would keep an old one for 30 s.
         System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "5");
         Locale.setDefault(Locale.ROOT); // for the messages of libraries as well

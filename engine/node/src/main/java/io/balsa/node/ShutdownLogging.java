@@ -1,4 +1,4 @@
-package io.balsa.kv.cli;
+package io.balsa.node;
 
 import java.util.logging.LogManager;
 
