@@ -1,6 +1,5 @@
 package io.balsa.kv.cli;
 
-import io.balsa.node.ShutdownLogging;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Set;
 
 import io.balsa.kv.KvException;
 import io.balsa.node.ExitStatus;
+import io.balsa.node.ShutdownLogging;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine;

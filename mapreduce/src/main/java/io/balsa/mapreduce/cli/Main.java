@@ -1,12 +1,12 @@
 package io.balsa.mapreduce.cli;
 
-import io.balsa.node.ShutdownLogging;
 import java.time.Duration;
 import java.util.Locale;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.node.ExitStatus;
+import io.balsa.node.ShutdownLogging;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
