@@ -37,7 +37,7 @@ record RedisLibrary(ScriptHost host, boolean readOnly, ReplyValues values) {
             .constant("LOG_NOTICE", 2.0).constant("LOG_WARNING", 3.0)
             .constant("REPL_NONE", 0.0).constant("REPL_AOF", 1.0).constant("REPL_SLAVE", 2.0)
             .constant("REPL_REPLICA", 2.0).constant("REPL_ALL", (double) REPLICATE_ALL)
-            .constant("REDIS_VERSION", "7.0.0").constant("REDIS_VERSION_NUM", (double) 0x07_00_00)
+            .constant("REDIS_VERSION", "7.2.0").constant("REDIS_VERSION_NUM", (double) 0x07_02_00)
             .build();
     }
 
