@@ -26,7 +26,8 @@ final class Interpreters {
     static synchronized ProcessBuilder node(String script, List<String> arguments) throws IOException {
         if (!installed) {
             final Process npm = new ProcessBuilder("npm", "install", "--no-audit", "--no-fund", "--ignore-scripts",
-                "--prefix", NPM_PREFIX.toString(), "ioredis@6.2.0", "redis@6.4.0").redirectErrorStream(true).start();
+                "--prefix", NPM_PREFIX.toString(), "ioredis@6.2.0", "redis@6.4.0", "redlock@4.2.0",
+                "rate-limiter-flexible@11.6.2").redirectErrorStream(true).start();
             final String output = new String(npm.getInputStream().readAllBytes(), UTF_8);
             assertEquals(0, npm.onExit().join().exitValue(), output);
             installed = true;
