@@ -296,7 +296,7 @@ public final class KvNode implements AutoCloseable {
 
     /** Returns the address of the status page, if the node serves HTTP. */
     public Optional<String> pageUrl() {
-        return http.url();
+        return http.url(status().nodeId(), raftAddress());
     }
 
     /** What an operator should know of this start, a line each. */

@@ -2,10 +2,12 @@ package io.balsa.kv;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLEngine;
 
 import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.RespServer;
+import io.balsa.kv.store.Caller;
 import io.balsa.monitor.Monitor;
 import io.balsa.monitor.MonitorServer;
 import io.balsa.raft.RaftNode;
@@ -17,10 +19,12 @@ import io.balsa.raft.spi.GuardedLogger;
  */
 final class NodeHttp implements AutoCloseable {
     private final Optional<MonitorServer> server;
+    private final boolean requiresCertificates;
     private volatile Optional<Monitor> monitor = Optional.empty();
 
     /** Takes the port; only the probes are answered until {@link #serve}. */
     NodeHttp(KvNode.Options options, Protection protection) {
+        requiresCertificates = protection.requiresCertificates();
         server = options.http().map(settings -> protection.tls().isEmpty() ? MonitorServer.open(settings)
             : MonitorServer.open(settings, () -> engine(protection)));
         if (protection.tls().isEmpty() && server.filter(http -> http.isExposed()).isPresent()) {
@@ -41,11 +45,17 @@ final class NodeHttp implements AutoCloseable {
             final Monitor started = Monitor.of(raft).directory(dir).metrics(clients.metrics()).start();
             monitor = Optional.of(started);
             http.serve(started, clients.httpAccess());
+            final CompletableFuture<Void> unused = clients.confirmedUsers().thenAccept(users -> {
+                if (http.isExposed() && !requiresCertificates && users.knows(Caller.ANONYMOUS)) {
+                    GuardedLogger.of(KvNode.class).log(System.Logger.Level.WARNING, "HTTP is served beyond loopback "
+                        + "without a password: every host may read the metrics. Give the user default a password");
+                }
+            });
         });
     }
 
-    Optional<String> url() {
-        return server.map(http -> http.url());
+    Optional<String> url(int nodeId, String raftAddress) {
+        return server.map(http -> http.url(nodeId, raftAddress));
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.resp.HostPort;
@@ -76,6 +77,28 @@ class NodeHttpTest {
             assertTrue(assertThrows(RaftException.class, () -> KvNode.start(options)).getMessage()
                 .contains("HTTP on 127.0.0.1:" + taken.getLocalPort()));
             assertFalse(Files.exists(options.dir()));
+        }
+    }
+
+    @Test
+    void aNodeWithoutItsKeyShowsNothingUntilItKnowsItsUsers() throws IOException {
+        final ClusterKey key = ClusterKey.generate();
+        try (KvNode first = KvNode.start(options().clusterKey(key).requestDeadline(PATIENCE).build())) {
+            final KvGroup group = KvGroup.of(List.of(first.respAddress()), PATIENCE,
+                Credentials.ofNode(Optional.empty(), Optional.of(key)));
+            group.change(Change.upgrade());
+            group.users().set("default", "off");
+            final KvNode.Options other = KvNode.Options
+                .builder(1, Map.of(1, "127.0.0.1:" + FreePorts.neighbours(2)), 0, dir.resolve("other")).clusterKey(key)
+                .build();
+            try (KvNode second = KvNode.start(group.joining(other, OptionalInt.empty()))) {
+                group.change(Change.add(1, second.raftAddress()));
+            }
+        }
+        try (KvNode alone = KvNode.start(options().build()); Socket socket = new Socket("127.0.0.1", port + 2)) {
+            assertEquals(0, alone.status().appliedIndex());
+            socket.getOutputStream().write("GET /state HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));
+            assertEquals("HTTP/1.1 503", new String(socket.getInputStream().readNBytes(12), UTF_8));
         }
     }
 

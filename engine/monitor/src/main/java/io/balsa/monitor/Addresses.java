@@ -18,6 +18,11 @@ record Addresses(HttpSettings settings, String scheme, int port, boolean onLoopb
         return httpOf(member).map(address -> scheme + "://" + address + "/");
     }
 
+    /** As above, before a configuration names the member. */
+    Optional<String> pageOf(int nodeId, String raftAddress) {
+        return pageOf(new Membership.Member(nodeId, true, false, false, Membership.ANY_STORE, raftAddress));
+    }
+
     private Optional<Authority> httpOf(Membership.Member member) {
         final String told = settings.peers().get(member.id());
         if (told != null) {

@@ -32,6 +32,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Monitor implements AutoCloseable {
     private static final long PERIOD_MS = 1_000;
     private static final long DISK_PERIOD_MS = 5_000;
+    private static final long OUTDATED_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final RaftNode<?> node;
     private final CompletableFuture<Optional<String>> ended;
@@ -43,6 +44,7 @@ public final class Monitor implements AutoCloseable {
     private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Sample sample;
+    private volatile long sampledNs = System.nanoTime();
     private volatile Optional<DiskUsage> disk = Optional.empty();
 
     /** Collects what a monitor shows beside its node. */
@@ -110,7 +112,7 @@ public final class Monitor implements AutoCloseable {
                 last = ended.isDone();
                 try {
                     task.run();
-                } catch (RuntimeException e) { // of the service's sources or registry; health must stay current
+                } catch (RuntimeException | Error e) { // of the service's sources or registry; health must stay current
                     if (!warned) {
                         warned = true;
                         GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
@@ -135,12 +137,20 @@ public final class Monitor implements AutoCloseable {
         final RaftMetrics now = node.metrics();
         final Sample next = new Sample(Instant.now(), now, sample.now(), check.judge(now, System.nanoTime()));
         sample = next;
+        sampledNs = System.nanoTime();
         history.add(next);
         subscribers.forEach(Runnable::run);
     }
 
     /** Returns what the probes {@code /live} and {@code /ready} answer. */
     public Health health() {
+        return health(System.nanoTime());
+    }
+
+    Health health(long nowNs) {
+        if (nowNs - sampledNs > OUTDATED_NS && !ended.isDone() && closed.getCount() > 0) {
+            return Health.notReady("the monitor has no recent reading");
+        }
         return ended.isDone() ? Health.STOPPED : closed.getCount() == 0 ? Health.notReady("stopping") : sample.health();
     }
 

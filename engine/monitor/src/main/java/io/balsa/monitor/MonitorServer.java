@@ -100,6 +100,17 @@ public final class MonitorServer implements AutoCloseable {
         return url;
     }
 
+    /**
+     * Returns the address of the page to show to people. A server that listens on all addresses names the member's own
+     * host: the other members answer only pages from there.
+     *
+     * @param raftAddress where its peers find this member
+     */
+    public String url(int nodeId, String raftAddress) {
+        return server.getAddress().getAddress().isAnyLocalAddress() ? addresses.pageOf(nodeId, raftAddress).orElse(url)
+            : url;
+    }
+
     /** Tells whether other hosts can reach the port. */
     public boolean isExposed() {
         return !addresses.onLoopback();

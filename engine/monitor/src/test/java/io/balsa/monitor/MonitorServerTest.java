@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -73,9 +74,17 @@ class MonitorServerTest {
         final Addresses addresses = new Addresses(HttpSettings.onPort(8400), "https", 8400, false);
 
         assertEquals(Optional.of("https://balsa-1.balsa:8400/"), addresses.pageOf(member));
+        assertEquals(addresses.pageOf(member), addresses.pageOf(1, member.address()));
+        assertEquals(one.http().url(), one.http().url(1, member.address()), "bound to one address");
         assertTrue(addresses.acceptsHost("balsa-1.balsa:8400", List.of(member)));
         assertTrue(addresses.acceptsOrigin("https://balsa-1.balsa:8400", List.of(member)));
         assertFalse(addresses.acceptsOrigin("http://balsa-1.balsa:8400", List.of(member)));
+    }
+
+    @Test
+    void anOldReadingIsNotReady() {
+        assertEquals(Health.notReady("the monitor has no recent reading"),
+            one.monitor().health(System.nanoTime() + TimeUnit.MINUTES.toNanos(5)));
     }
 
     @Test

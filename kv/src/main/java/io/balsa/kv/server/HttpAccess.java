@@ -30,8 +30,7 @@ record HttpAccess(RespServer.Shared shared) implements Access {
     }
 
     private Verdict anonymous() {
-        final boolean mayHaveUsers = shared.access().protection().key().isPresent();
-        if (mayHaveUsers && !shared.router().usersAreConfirmed() && !shared.access().users().refresh()) {
+        if (!shared.router().usersAreConfirmed() && !shared.access().users().refresh()) {
             return Verdict.UNKNOWN;
         }
         return shared.machine().users().knows(Caller.ANONYMOUS) ? Verdict.ALLOWED : Verdict.NEEDS_LOGIN;

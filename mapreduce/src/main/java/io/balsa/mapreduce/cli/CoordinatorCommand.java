@@ -71,7 +71,8 @@ final class CoordinatorCommand implements Callable<Integer> {
         Main.say("coordinator " + id + " is asked at " + node.address() + ", data in " + dir);
         server.ifPresent(open -> {
             open.serve(node.monitor().directory(dir.toAbsolutePath().normalize()).start(), Access.OPEN);
-            Main.say("coordinator " + id + " serves its page and metrics at " + open.url()
+            Main.say("coordinator " + id + " serves its page and metrics at "
+                + open.url(id, members.getOrDefault(id, ""))
                 + (open.isExposed() ? "; every host that reaches the port sees the names and errors of jobs" : ""));
         });
         while (!(lab && node.isOver())) {
