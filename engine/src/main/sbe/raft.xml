@@ -26,7 +26,7 @@
       <type name="toBoot" primitiveType="int64"/>
       <type name="from" primitiveType="uint16"/>
       <type name="to" primitiveType="uint16"/>
-      <type name="reserved" primitiveType="uint32"/>
+      <type name="reserved" primitiveType="uint32" description="in a Hello, bit 0: the sender has sessions"/>
     </composite>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="NO">0</validValue>

@@ -9,14 +9,13 @@ import java.util.Map;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import exchange.OrderBook.Command;
-import exchange.OrderBook.Receipt;
+import exchange.OrderBook.Cancel;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.typed.TypedNode;
 
 /** Serves the order book over HTTP. Every member takes every request. */
-record Exchange(OrderBook book, TypedNode<Command, Receipt> node, HttpServer http) implements AutoCloseable {
+record Exchange(OrderBook book, TypedNode<OrderBook.Command, ?> node, HttpServer http) implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Arguments: the member's id (0 to 2), its directory, and {@code new} at the first start of the group. */
@@ -31,23 +30,32 @@ record Exchange(OrderBook book, TypedNode<Command, Receipt> node, HttpServer htt
     }
 
     static Exchange start(BalsaNode member, int port) throws IOException {
-        final HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
         final OrderBook book = new OrderBook();
-        final Exchange exchange = new Exchange(book, TypedNode.start(member, book), http);
-        http.setExecutor(Thread::startVirtualThread);
-        http.createContext("/", exchange::serve);
-        http.start();
+        final Exchange exchange = new Exchange(book, TypedNode.start(member, book), HttpServer.create());
+        try {
+            exchange.http.bind(new InetSocketAddress("127.0.0.1", port), 0);
+        } catch (IOException e) {
+            exchange.close();
+            throw e;
+        }
+        exchange.http.setExecutor(Thread::startVirtualThread);
+        exchange.http.createContext("/", exchange::serve);
+        exchange.http.start();
         return exchange;
     }
 
     private void serve(HttpExchange call) throws IOException {
         final String[] path = call.getRequestURI().getPath().split("/");
         try {
+            if (call.getRequestHeaders().containsKey("Origin") // web pages must not reach a port without a login
+                || !String.valueOf(call.getRequestHeaders().getFirst("Host")).matches("(localhost|[0-9.]+):[0-9]+")) {
+                throw new IllegalArgumentException();
+            }
             answer(call, 200, switch (call.getRequestMethod() + " " + path[1]) {
                 case "GET orders" -> node.read(book::snapshot, TIMEOUT).orders();
-                case "POST orders" -> submit(new OrderBook.Place(OrderBook.Side.valueOf(path[2]),
-                    Long.parseLong(path[3]), Long.parseLong(path[4])));
-                case "DELETE orders" -> submit(new OrderBook.Cancel(Long.parseLong(path[2])));
+                case "POST orders" -> node.submit(new OrderBook.Place(OrderBook.Side.valueOf(path[2]),
+                    Long.parseLong(path[3]), Long.parseLong(path[4])), TIMEOUT).orElseThrow();
+                case "DELETE orders" -> node.submit(new Cancel(Long.parseLong(path[2])), TIMEOUT).orElseThrow();
                 default -> throw new IllegalArgumentException();
             });
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -55,10 +63,6 @@ record Exchange(OrderBook book, TypedNode<Command, Receipt> node, HttpServer htt
         } catch (RaftException e) {
             answer(call, 503, e.getMessage()); // it says whether the command may have been applied
         }
-    }
-
-    private Receipt submit(Command command) {
-        return node.submit(command, TIMEOUT).orElseThrow();
     }
 
     private static void answer(HttpExchange call, int status, Object body) throws IOException {

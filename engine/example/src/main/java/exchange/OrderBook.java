@@ -63,8 +63,7 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
 
     @Override
     public void restore(State state) {
-        bids.clear();
-        asks.clear();
+        List.of(bids, asks).forEach(TreeSet::clear);
         lastId = state.lastId;
         state.orders.forEach(order -> rest(order, order.quantity));
     }

@@ -32,13 +32,19 @@ class ExchangeTest {
             assertEquals("200 [" + new Order(1, Side.SELL, 100, 2) + "]", call(group.member(leader), "GET", "/orders"));
             assertEquals("200 " + new Receipt(1, 0, true), call(follower, "DELETE", "/orders/1"));
             assertTrue(call(follower, "POST", "/orders/BUY/100/-1").startsWith("400 "));
+            assertTrue(call(follower, "GET", "/orders", "Origin", "http://page.example").startsWith("400 "));
         }
     }
 
-    private static String call(Exchange exchange, String method, String path) throws IOException, InterruptedException {
+    private static String call(Exchange exchange, String method, String path, String... header)
+        throws IOException, InterruptedException {
         final URI uri = URI.create("http://127.0.0.1:" + exchange.http().getAddress().getPort() + path);
+        final HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+        if (header.length > 0) {
+            request.headers(header);
+        }
         final HttpResponse<String> response = CLIENT.send(
-            HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.noBody()).build(),
+            request.method(method, HttpRequest.BodyPublishers.noBody()).build(),
             HttpResponse.BodyHandlers.ofString());
         return response.statusCode() + " " + response.body().strip();
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,7 +29,7 @@ class TallyTest {
     private final Duration timeout = Duration.ofSeconds(60);
 
     sealed interface Command {}
-    record Add(String name, long amount) implements Command {}
+    record Add(String name, long amount) implements Command { Add { Objects.requireNonNull(name); } }
     static final class Tally implements TypedMachine<Command, Long, Map<String, Long>> {
         Map<String, Long> sums = new TreeMap<>();
         public Long apply(Command command) {

@@ -150,7 +150,8 @@ class ApplyCall<R> {
             applyOther(entries);
         }
         if (digestsState) {
-            stateHash = stateMachine.stateHash();
+            stateHash = stateMachine instanceof SessionMachine<R> sessions ? sessions.comparedHash()
+                : stateMachine.stateHash();
         }
     }
 }

@@ -13,11 +13,15 @@ import io.balsa.raft.wire.Wish;
  * a level: what comes from an older program counts no more, since it could not read what it were to acknowledge.
  */
 final class Credentials implements Rows.Table {
+    /** In the reserved field of an envelope, which older programs ignore: the sender has sessions. */
+    static final long HAS_SESSIONS = 1;
+
     private final Links links;
     private final Configurations configurations;
     private final int[] speaks = new int[Rows.MAX];
     private final boolean[] recovers = new boolean[Rows.MAX];
     private final long[] configurationIndex = new long[Rows.MAX];
+    private final boolean[] lacksSessions = new boolean[Rows.MAX];
     private final short[] wish = new short[Rows.MAX];
     private final String[] address = new String[Rows.MAX];
     /** What the newest configuration says. */
@@ -35,6 +39,7 @@ final class Credentials implements Rows.Table {
     public void clear(int row) {
         speaks[row] = 0;
         recovers[row] = false;
+        lacksSessions[row] = false;
         configurationIndex[row] = 0;
         wish[row] = Wish.NOTHING.value();
         address[row] = "";
@@ -62,6 +67,22 @@ final class Credentials implements Rows.Table {
         configurationIndex[row] = itsConfigurationIndex;
         wish[row] = itsWish.value();
         address[row] = at;
+    }
+
+    /** A greeting of this peer carried these flags. */
+    void onFlags(int row, long flags) {
+        lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
+    }
+
+    /** Whether the last greeting of some member showed a state machine without sessions. */
+    boolean someMemberLacksSessions() {
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (lacksSessions[row] && !links.isFree(row)
+                && ((Members) configurations.newest()).isMember(links.id(row))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether what this peer promises counts. One that recovers unsafely counts whatever directory it has left. */

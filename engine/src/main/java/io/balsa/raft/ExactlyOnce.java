@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The sessions belong to the replicated state, its snapshots and its digest. Until the first session is opened,
  * snapshots and digests are those of the machine alone. So a group that runs adopts sessions by a rolling restart, and
- * submits once all members have them. {@link RaftNode#propose} works as before and bypasses the sessions.
+ * submissions wait until that is complete. {@link RaftNode#propose} works as before and bypasses the sessions.
  */
 @NullMarked
 public final class ExactlyOnce {

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
@@ -26,6 +27,8 @@ final class ForwardedEntries implements Rows.Table {
     private final Configurations configurations;
     private final Proposals<?> proposals;
     private final Stages stages;
+    private final Credentials credentials;
+    private final BooleanSupplier inUse;
     private final Queue<Entry> queue = new ArrayDeque<>();
     private final UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
     private final PartAssembly[] assemblies = new PartAssembly[Rows.MAX];
@@ -40,7 +43,9 @@ final class ForwardedEntries implements Rows.Table {
     }
 
     ForwardedEntries(RaftConfig config, RaftCore core, RaftLog log, Configurations configurations, Rows rows,
-                     Proposals<?> proposals, Stages stages) {
+                     Proposals<?> proposals, Stages stages, Credentials credentials, BooleanSupplier inUse) {
+        this.credentials = credentials;
+        this.inUse = inUse;
         this.stages = stages;
         this.config = config;
         this.core = core;
@@ -56,8 +61,13 @@ final class ForwardedEntries implements Rows.Table {
         waiting &= ~(1L << row);
     }
 
-    boolean levelAllowsSessions() {
-        return ((Members) configurations.newest()).level() > 1;
+    /**
+     * Whether session entries may be written. The first one would stop the members that lack sessions, so it waits
+     * until none is known. Members that were never heard do not delay it: they are a minority, and may be gone.
+     */
+    boolean groupAllowsSessions() {
+        return ((Members) configurations.newest()).level() > 1
+            && (inUse.getAsBoolean() || !credentials.someMemberLacksSessions());
     }
 
     boolean diskIsFull() {
@@ -69,7 +79,7 @@ final class ForwardedEntries implements Rows.Table {
         final int offset = frame.limit() + ForwardDecoder.partHeaderLength();
         final int length = offset <= end ? frame.partLength() : -1;
         final int entryLength = frame.entryLength();
-        if (length < 0 || length > end - offset || entryLength < length || entryLength > config.maxCommandBytes()
+        if (length < 0 || length > end - offset || entryLength < length || entryLength > log.maxCommandLength()
             || frame.partOffset() < 0 || frame.partOffset() > entryLength - length) {
             return false;
         }
@@ -105,7 +115,7 @@ final class ForwardedEntries implements Rows.Table {
     int append() {
         int done = 0;
         for (; done < PER_CYCLE && !queue.isEmpty(); done++) {
-            if (core.takesCommands() && levelAllowsSessions()) {
+            if (core.takesCommands() && groupAllowsSessions()) {
                 final RaftLog.Room room = proposals.roomFor(queue.peek().bytes.length); // writes the time, if due
                 if (room == RaftLog.Room.BUSY) {
                     break;

@@ -180,6 +180,7 @@ final class Greetings {
         final boolean isOfLevel1 = version < HelloDecoder.speaksSinceVersion();
         final String address = isOfLevel1 ? "" : hello.at();
         final int votersLength = isOfLevel1 ? 0 : hello.getVoters(voters, 0, voters.capacity());
+        credentials.onFlags(row, envelope.reserved());
         credentials.onHello(row, isOfLevel1 ? 1 : hello.speaks(), hello.recovers() == BooleanType.YES,
             isOfLevel1 ? 0 : hello.configurationIndex(), isOfLevel1 ? Wish.NOTHING : hello.wish(), address);
         core.belonging().onNewcomer(envelope.from(), credentials.wish(row) == Wish.TO_JOIN ? links.storeId(row) : 0);

@@ -29,7 +29,7 @@ final class LeaderRoute {
         final long termBefore = term;
         term = core.currentTerm();
         leader = NONE;
-        if (core.leaderId() != NONE && !own.levelAllowsSessions()) {
+        if (core.leaderId() != NONE && !own.groupAllowsSessions()) {
             obstacle = SubmitOutcome.Reason.NOT_UPGRADED;
         } else if (core.takesCommands() && own.diskIsFull()) {
             obstacle = SubmitOutcome.Reason.DISK_FULL;
@@ -43,6 +43,11 @@ final class LeaderRoute {
     private boolean isReachable(int peer) {
         final int row = peer == NONE ? -1 : links.rowOf(peer);
         return row >= 0 && links.isKnown(row) && credentials.knowsLevel(row);
+    }
+
+    /** Whether this member leads: then nothing is lost while the route stays the same. */
+    boolean isDirect() {
+        return core.takesCommands();
     }
 
     boolean isOpen() {

@@ -91,6 +91,7 @@ final class Outbox implements Rows.Table {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
     private boolean diskFull;
+    private long helloFlags;
     private long refused;
     private boolean spoken;
 
@@ -133,10 +134,16 @@ final class Outbox implements Rows.Table {
     }
 
     private void greet(int row, boolean answer) {
+        hello.envelope().reserved(helloFlags);
         hello.knownBoot(links.boot(row)).knownStore(links.storeId(row)).storeId(storeId).answer(bool(answer))
             .olderCopy(bool(links.isOlderCopy(row))).votes(bool(voter));
         introduction.writeTo(hello, row, advertise);
         send(row, Transport.CONTROL, hello.limit());
+    }
+
+    /** Sets the flags of greetings; see {@link Credentials#HAS_SESSIONS}. */
+    void greetWith(long flags) {
+        helloFlags = flags;
     }
 
     /** Whether this node votes and counts: said with every answer to a leader. */

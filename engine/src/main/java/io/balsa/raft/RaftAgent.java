@@ -172,7 +172,9 @@ public final class RaftAgent<R> {
             : new Proposals<>(config, core, log, reads, slots, callers, stages);
         applier.answerTo(proposals);
         if (stateMachine instanceof SessionMachine<R> sessions) {
-            forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages);
+            forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages, credentials,
+                sessions::isInUse);
+            outbox.greetWith(Credentials.HAS_SESSIONS);
             submissions = new Submissions(config, new LeaderRoute(core, links, credentials, outbox, forwarded),
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
                 callers.meters(), stages);
@@ -295,7 +297,7 @@ public final class RaftAgent<R> {
             acquaintance.lookForSilentPeers(nowNs);
             registrar.look(nowNs);
             if (submissions != null) {
-                submissions.checkTimers(nowNs);
+                submissions.checkTimers(nowNs, core.lastIndex(), applier.appliedIndex());
             }
             trouble.look(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
         }

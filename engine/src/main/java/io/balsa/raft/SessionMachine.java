@@ -3,6 +3,7 @@ package io.balsa.raft;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -26,6 +27,7 @@ class SessionMachine<R> implements StateMachine<R> {
     private final Codec<R> codec;
     private final SessionLimits limits;
     private SessionTable table = new SessionTable();
+    private volatile boolean inUse;
 
     /** The outcome for the caller that an entry names. Its reply is the machine's, or the id of a new session. */
     record Answer(long origin, long ticket, SubmitOutcome<?> outcome) {
@@ -42,14 +44,20 @@ class SessionMachine<R> implements StateMachine<R> {
         return limits;
     }
 
+    /** Whether the group is known to have used sessions. Any thread. */
+    boolean isInUse() {
+        return inUse;
+    }
+
     @Override
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
         return machine.apply(index, term, command, offset, length);
     }
 
     Answer apply(long index, long term, SessionEntry entry) {
+        inUse = true;
         return new Answer(entry.origin(), entry.ticket(), entry.opens()
-            ? new SubmitOutcome.Applied<>(index, table.open(index, entry.origin(), entry.limits()))
+            ? new SubmitOutcome.Applied<>(index, table.open(index, entry.origin(), entry.ticket(), entry.limits()))
             : applyOnce(index, term, entry));
     }
 
@@ -68,17 +76,33 @@ class SessionMachine<R> implements StateMachine<R> {
         }
         final R reply = machine.apply(index, term, entry.buffer(), entry.offset() + SessionEntry.COMMAND_HEADER,
             entry.length() - SessionEntry.COMMAND_HEADER);
-        table.keep(session, new SessionTable.Reply(id.sequence(), index, reply == null ? null : codec.encode(reply)));
+        table.keep(session, new SessionTable.Reply(id.sequence(), index, reply == null ? null : encode(reply)));
         return new SubmitOutcome.Applied<>(index, reply);
     }
 
+    private byte[] encode(R reply) {
+        try {
+            return codec.encode(reply);
+        } catch (RuntimeException unwritable) { // the state is sound, and only a repetition needs the bytes
+            return SessionTable.LOST;
+        }
+    }
+
     private SubmitOutcome<R> repeat(SessionTable.Reply earlier) {
+        if (earlier.bytes() == SessionTable.LOST) {
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
+        }
         try {
             return new SubmitOutcome.Applied<>(earlier.index(),
                 earlier.bytes() == null ? null : codec.decode(earlier.bytes().clone()));
         } catch (RuntimeException unreadable) { // from a newer member's snapshot; the state is sound all the same
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
+    }
+
+    /** The digest that members compare: none where the machine has none, since equal sessions prove no equal state. */
+    long comparedHash() {
+        return machine.stateHash() == NO_HASH ? NO_HASH : stateHash();
     }
 
     @Override
@@ -88,15 +112,21 @@ class SessionMachine<R> implements StateMachine<R> {
 
     @Override
     public Optional<View> freeze() {
-        final Optional<View> state = machine.freeze();
-        if (table.isEmpty() || state.isEmpty()) {
-            return state;
-        }
+        final boolean hasSessions = !table.isEmpty();
         final View sessions = table.freeze();
-        return Optional.of(out -> {
+        final View header = out -> {
             out.write(MARK);
             sessions.writeTo(out);
-            state.get().writeTo(out);
+        };
+        return machine.freeze().map(state -> out -> {
+            if (hasSessions) {
+                header.writeTo(out);
+                state.writeTo(out);
+            } else {
+                final MarkGuard guard = new MarkGuard(out, header);
+                state.writeTo(guard);
+                guard.release();
+            }
         });
     }
 
@@ -110,7 +140,50 @@ class SessionMachine<R> implements StateMachine<R> {
             table = new SessionTable();
             in.unread(first);
         }
+        inUse = inUse || !table.isEmpty();
         machine.restore(in);
+    }
+
+    /** Holds back the first bytes of a state, and puts a header before them if they equal the mark. */
+    private static final class MarkGuard extends OutputStream {
+        private final OutputStream out;
+        private final View header;
+        private int matched;
+        private boolean released;
+
+        MarkGuard(OutputStream out, View header) {
+            this.out = out;
+            this.header = header;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            if (!released && matched < MARK.length && MARK[matched] == (byte) value) {
+                matched++;
+            } else {
+                release();
+                out.write(value);
+            }
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            int done = 0;
+            while (!released && done < length) {
+                write(bytes[offset + done++]);
+            }
+            out.write(bytes, offset + done, length - done);
+        }
+
+        void release() throws IOException {
+            if (!released) {
+                released = true;
+                if (matched == MARK.length) {
+                    header.writeTo(out);
+                }
+                out.write(MARK, 0, matched);
+            }
+        }
     }
 
     /** The same around a machine that is told the time. */

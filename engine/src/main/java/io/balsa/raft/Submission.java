@@ -30,6 +30,8 @@ final class Submission<T> {
     int sentBytes;
     long sentNs;
     int attempts;
+    /** Where the member's log ended when the present attempt became overdue. */
+    long backlogIndex;
     /** Whether a snapshot may cover its entry, which this member then never saw. */
     boolean mayBeInSnapshot;
 

@@ -15,6 +15,8 @@ final class Submissions {
     private static final long NO_SESSION = 0;
     private static final int PER_CYCLE = 1024;
     private static final int MOST_DOUBLINGS = 3;
+    /** The member's own session keeps at most one in so many of the replies that the limits allow. */
+    private static final int SHARES = 16;
 
     private final SubmissionQueue queue;
     private final LeaderRoute route;
@@ -22,7 +24,8 @@ final class Submissions {
     private final Stages stages;
     private final long origin;
     private final long resendNs;
-    private final Queue<Submission<?>> awaitingSession = new ArrayDeque<>();
+    /** Those that wait for the member's own session, or for room in it. */
+    private final Queue<Submission<?>> held = new ArrayDeque<>();
     /** Those that have an entry, by rising ticket. */
     private final LinkedHashMap<Long, Submission<?>> pending = new LinkedHashMap<>();
     /** Those of them that are to be sent, or sent again. */
@@ -56,6 +59,7 @@ final class Submissions {
     /** Takes new submissions and sends what is due. Returns how much was done. */
     int doWork(long nowNs) {
         final int taken = take(nowNs);
+        releaseHeld();
         if (pending.isEmpty()) {
             unsent.clear();
             return taken;
@@ -82,20 +86,27 @@ final class Submissions {
                 return taken;
             }
             submission.takenNs = nowNs;
-            begin(submission);
+            if (submission.usesOwnSession()) {
+                held.add(submission);
+            } else {
+                begin(submission);
+            }
         }
         return PER_CYCLE;
     }
 
-    private void begin(Submission<?> submission) {
-        if (submission.usesOwnSession() && ownSession == NO_SESSION) {
-            awaitingSession.add(submission);
-            if (opening == null) {
-                opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
-                begin(opening);
-            }
-            return;
+    private void releaseHeld() {
+        if (!held.isEmpty() && ownSession == NO_SESSION && opening == null) {
+            opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
+            begin(opening);
         }
+        while (!held.isEmpty() && ownSession != NO_SESSION
+            && (pending.isEmpty() || lastTicket + 1 - pending.firstEntry().getKey() < limits.replies() / SHARES)) {
+            begin(held.remove());
+        }
+    }
+
+    private void begin(Submission<?> submission) {
         final long ticket = ++lastTicket;
         pending.put(ticket, submission);
         submission.ticket = ticket;
@@ -112,6 +123,7 @@ final class Submissions {
 
     private void schedule(Submission<?> submission) {
         submission.sentBytes = 0;
+        submission.backlogIndex = Long.MAX_VALUE;
         unsent.add(submission);
     }
 
@@ -135,12 +147,12 @@ final class Submissions {
     }
 
     /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
-    void checkTimers(long nowNs) {
-        if (pending.isEmpty()) {
+    void checkTimers(long nowNs, long lastIndex, long appliedIndex) {
+        if (pending.isEmpty() && held.isEmpty()) {
             return;
         }
-        awaitingSession.removeIf(submission -> isOver(submission, nowNs));
-        if (opening != null && awaitingSession.isEmpty()) {
+        held.removeIf(submission -> isOver(submission, nowNs));
+        if (opening != null && held.isEmpty()) {
             pending.remove(opening.ticket);
             unsent.remove(opening);
             opening = null;
@@ -148,10 +160,14 @@ final class Submissions {
         pending.values().removeIf(submission -> isOver(submission, nowNs));
         unsent.removeIf(submission -> submission.outcome.isDone());
         for (final Submission<?> submission : pending.values()) {
-            if (submission.sentBytes == submission.entry.length
+            if (!route.isDirect() && submission.sentBytes == submission.entry.length
                 && nowNs - submission.sentNs >= resendNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
-                submission.attempts++;
-                schedule(submission);
+                // Its entry may be among those that had arrived by then, and only wait to be applied.
+                submission.backlogIndex = Math.min(submission.backlogIndex, lastIndex);
+                if (appliedIndex >= submission.backlogIndex) {
+                    submission.attempts++;
+                    schedule(submission);
+                }
             }
         }
     }
@@ -196,9 +212,6 @@ final class Submissions {
     private void opened(SubmitOutcome<Long> outcome) {
         ownSession = ((SubmitOutcome.Applied<Long>) outcome).reply();
         opening = null;
-        while (!awaitingSession.isEmpty()) {
-            begin(awaitingSession.remove());
-        }
     }
 
     /** A member that saw every entry knows that the command was never applied, and moves it to a new session. */
@@ -212,7 +225,7 @@ final class Submissions {
             if (submission.sentBytes < submission.entry.length) {
                 unsent.remove(submission);
             }
-            begin(submission);
+            held.add(submission);
         }
     }
 
@@ -230,7 +243,7 @@ final class Submissions {
     /** Takes nothing more, and answers all callers. */
     void stop() {
         queue.stop();
-        Stream.concat(awaitingSession.stream(), pending.values().stream())
+        Stream.concat(held.stream(), pending.values().stream())
             .forEach(submission -> submission.abandon(SubmitOutcome.Reason.STOPPED, SubmitOutcome.Cause.STOPPED));
     }
 }

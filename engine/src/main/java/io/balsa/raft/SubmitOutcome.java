@@ -5,7 +5,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a command that was given to {@link RaftNode#submit}. In each case it is applied once at most.
+ * What became of a command that was given to {@link RaftNode#submit}. One call applies it once at most, and so do all
+ * calls with one {@link CommandId}. Repeating a command without an id after {@link Unknown} may apply it twice.
  *
  * @param <R> the state machine's result
  */
@@ -14,15 +15,31 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     /**
      * Returns the reply.
      *
-     * @throws RaftException when there is none; the message says whether the command may have been applied
+     * @throws NoReplyException when there is none
      */
     default R orElseThrow() {
         return switch (this) {
             case Applied<R> applied -> applied.reply();
-            case Rejected<R> rejected -> throw new RaftException("the command was not sent: " + rejected.reason().text);
+            case Rejected<R> rejected -> throw new NoReplyException(this,
+                "this call had no effect, though an earlier attempt may have: " + rejected.reason().text);
             case Unknown<R> unknown ->
-                throw new RaftException("the command may have been applied: " + unknown.cause().text);
+                throw new NoReplyException(this, "the command may have been applied: " + unknown.cause().text);
         };
+    }
+
+    /** Carries an outcome that has no reply. */
+    final class NoReplyException extends RaftException {
+        private final transient SubmitOutcome<?> outcome;
+
+        private NoReplyException(SubmitOutcome<?> outcome, String message) {
+            super(message);
+            this.outcome = outcome;
+        }
+
+        /** Returns the {@link Rejected} or the {@link Unknown}. */
+        public SubmitOutcome<?> outcome() {
+            return outcome;
+        }
     }
 
     /** The command was applied at {@code index}, and this member's state shows it. */
@@ -41,8 +58,8 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     enum Reason {
         /** The time ran out before a leader could be given the command. */
         NO_LEADER("no leader was reached in time; check that a majority of the members runs"),
-        /** The time ran out while the group was at level 1, which has no sessions. */
-        NOT_UPGRADED("the group is at level 1; start all members with this version, and ask for Change.upgrade()"),
+        /** The time ran out while the group was at level 1, or a member lacked sessions. */
+        NOT_UPGRADED("start all members with ExactlyOnce; a group of level 1 also needs Change.upgrade()"),
         /** Too many commands or bytes are under way at this member. */
         OVERLOADED("too much is under way; try again later"),
         /** Longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
@@ -71,7 +88,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         INTERRUPTED("the caller was interrupted"),
         /** The group has no such session. An earlier attempt may have been applied; no later one will be. */
         SESSION_EXPIRED("its session has expired; read the state, and open another session"),
-        /** The session has moved past this sequence, or this member's codec cannot read the stored reply. */
+        /** The session has moved past this sequence, or the codec failed to write or read the reply. */
         REPLY_GONE("its reply is discarded or unreadable here; read the state");
 
         private final String text;

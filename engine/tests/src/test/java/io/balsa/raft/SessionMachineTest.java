@@ -1,19 +1,24 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +32,7 @@ class SessionMachineTest {
         + "0500000000000000" + "0400000000000000" + "2a";
     private static final String LEDGER = "00000001" + "0000000000000002";
     private static final String SNAPSHOT = "8942616c736153657373696f6e730d0a" + "01" + "00000002" + "00000003"
-        + "00000001" + "3d963f4935e5df63" + "0000000000000002" + "0000000000000004"
+        + "00000001" + "3d963f4935e5df63" + "f658fd24d7977d88" + "0000000000000002" + "0000000000000004"
         + "00000001" + "0000000000000005" + "0000000000000002" + "00000008" + "0000000000000002" + LEDGER;
     private static final long DIGEST = 0x18a8a14cc6147350L;
     private static final SubmitOutcome<?> EXPIRED = new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED);
@@ -41,7 +46,7 @@ class SessionMachineTest {
     }
 
     private long open() {
-        return (Long) apply(HEX.parseHex(OPEN)).orElseThrow();
+        return (Long) apply(SessionEntry.open(7, index + 1, LIMITS)).orElseThrow();
     }
 
     private SubmitOutcome<?> command(long session, long sequence) {
@@ -96,17 +101,65 @@ class SessionMachineTest {
     }
 
     @Test
-    void theSessionUsedLongestAgoExpiresByEitherLimit() throws IOException {
+    void theSessionUsedLongestAgoOrWithMostRepliesExpires() throws IOException {
         final long first = open();
         final long second = open();
         command(first, 1);
         restore(written(machine.freeze()));
         final long third = open();
         assertEquals(EXPIRED, command(second, 1));
-        command(first, 2).orElseThrow();
+        command(third, 3).orElseThrow();
         command(third, 1).orElseThrow();
         command(third, 2).orElseThrow();
-        assertEquals(EXPIRED, command(first, 2));
+        assertEquals(EXPIRED, command(third, 2));
+        command(first, 2).orElseThrow();
+    }
+
+    @Test
+    void aRepeatedRequestFindsItsSessionButRevivesNone() throws IOException {
+        restore(SNAPSHOT);
+        index = 2;
+        assertEquals(SESSION, apply(HEX.parseHex(OPEN)).orElseThrow());
+        open();
+        open();
+        assertNotEquals(SESSION, apply(HEX.parseHex(OPEN)).orElseThrow());
+    }
+
+    @Test
+    void aReplyThatCannotBeEncodedReachesItsFirstCallerOnly() throws IOException {
+        machine = new SessionMachine<>(ledger, Codec.of(reply -> HEX.parseHex("no"), bytes -> 0L), LIMITS);
+        assertEquals(2L, command(open(), 1).orElseThrow());
+        assertTrue(written(machine.freeze()).endsWith("fffffffe" + LEDGER));
+        restore(written(machine.freeze()));
+        assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE), command(SESSION, 1));
+    }
+
+    @Test
+    void aStateMayBeginLikeSessionsAndStaysWithoutADigest() throws IOException {
+        final AtomicReference<String> state = new AtomicReference<>();
+        machine = new SessionMachine<>(new StateMachine<>() {
+            @Override
+            public Long apply(long at, long term, DirectBuffer command, int offset, int length) {
+                return at;
+            }
+
+            @Override
+            public Optional<View> freeze() {
+                return Optional.of(out -> out.write(HEX.parseHex(state.get())));
+            }
+
+            @Override
+            public void restore(InputStream in) throws IOException {
+                state.set(HEX.formatHex(in.readAllBytes()));
+            }
+        }, Codec.LONG, LIMITS);
+        for (int digits = 0; digits < 40; digits += 2) {
+            state.set(SNAPSHOT.substring(0, digits));
+            restore(written(machine.freeze()));
+            assertEquals(SNAPSHOT.substring(0, digits), state.get());
+        }
+        open();
+        assertEquals(StateMachine.NO_HASH, machine.comparedHash());
     }
 
     @Test

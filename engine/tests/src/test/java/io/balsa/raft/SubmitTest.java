@@ -113,6 +113,31 @@ class SubmitTest {
     }
 
     @Test
+    void aBurstBeyondTheLimitOfRepliesExpiresNoSession() {
+        startAtLevel2();
+        final CommandId id = new CommandId(openSession(), 1);
+        final long before = group.log(1).lastIndex();
+        Stream.generate(() -> group.agent(2).submit(COMMAND, LONG)).limit(200).toList()
+            .forEach(outcome -> await(outcome).orElseThrow());
+        assertEquals(before + 201, group.log(1).lastIndex());
+        await(group.agent(3).submit(id, COMMAND, LONG)).orElseThrow();
+    }
+
+    @Test
+    void anEntryThatWaitsForItsCommitIsNotRepeated() {
+        startAtLevel2();
+        submit(1, LONG).orElseThrow();
+        submit(2, LONG).orElseThrow();
+        final long before = group.log(1).lastIndex();
+        group.logs.forEach(log -> log.stalled = true);
+        final CompletableFuture<?> both =
+            CompletableFuture.allOf(group.agent(1).submit(COMMAND, LONG), group.agent(2).submit(COMMAND, LONG));
+        group.runsFor(2_000);
+        assertFalse(both.isDone());
+        assertEquals(before + 2, group.log(1).lastIndex());
+    }
+
+    @Test
     void aLostFrameIsRepeated() {
         startAtLevel2();
         group.network.port(2).loses[0][Transport.APPEND] = true;
@@ -219,12 +244,20 @@ class SubmitTest {
     }
 
     @Test
-    void aMemberWithoutSessionsSaysWhatItLacks() {
+    void aMemberWithoutSessionsDelaysTheirFirstUseAndStopsAfterIt() {
         startAtLevel2();
         group.nodesMayStop();
         group.restarts(3, new Ledger(0));
         assertTrue(assertThrows(IllegalStateException.class, () -> submit(3, LONG)).getMessage()
             .contains("ExactlyOnce.of"));
+        group.runsFor(200);
+        assertEquals(new Rejected<>(Reason.NOT_UPGRADED), submit(1, SHORT));
+        assertEquals(new Rejected<>(Reason.NOT_UPGRADED),
+            assertThrows(SubmitOutcome.NoReplyException.class, submit(2, SHORT)::orElseThrow).outcome());
+        group.restarts(3, machine(3));
+        submit(2, LONG).orElseThrow();
+        group.restarts(3, new Ledger(0));
+        group.runsFor(200);
         submit(2, LONG).orElseThrow();
         group.runsUntil(() -> group.failureOf(3).contains("wrap it in ExactlyOnce.of"), "node 3 stops");
     }

@@ -41,7 +41,8 @@ import io.balsa.raft.spi.Codec;
  * {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate},
  * {@code LocalTime} or {@code LocalDateTime}; or an array, {@code List}, {@code Set}, {@code Optional} or {@code Map}
  * of values. A key is a {@code String}, {@code Integer}, {@code Long}, {@code UUID} or enum. Sets and maps keep the
- * order in which they were written. Decoding creates only these declared types.
+ * order in which they were written. Decoding creates only these declared types. Use a {@code String} in place of
+ * a {@code char[]}.
  *
  * <p>Records and components are stored by their simple names, so they may be added, reordered and moved. Jackson's
  * {@code @JsonTypeName} and {@code @JsonProperty} keep a stored name over a renaming, or shorten it. A component that
@@ -98,7 +99,7 @@ public final class RecordCodec<T> implements Codec<T> {
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // its table throws when keys of maps collide
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET).disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
         final ObjectMapper mapper = CBORMapper.builder(factory)
-            .addModules(new Jdk8Module(), new JavaTimeModule(),
+            .addModules(new Jdk8Module(), new JavaTimeModule(), ExactTexts.module(),
                 new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
             .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)

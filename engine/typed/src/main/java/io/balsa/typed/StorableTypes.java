@@ -48,7 +48,7 @@ final class StorableTypes {
         if (!seen.add(type) || raw.isPrimitive() || isKey(raw) || OTHER_VALUES.contains(raw)) {
             return;
         }
-        if (raw.isArray() || raw == Map.class && isKey(type.getKeyType().getRawClass())) {
+        if (raw.isArray() && raw != char[].class || raw == Map.class && isKey(type.getKeyType().getRawClass())) {
             visit(type.getContentType(), place);
         } else if (CONTAINERS.contains(raw)) {
             visit(type.containedTypeOrUnknown(0), place);

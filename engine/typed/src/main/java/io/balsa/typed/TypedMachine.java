@@ -15,13 +15,15 @@ import io.balsa.raft.spi.Timed;
 public interface TypedMachine<C, R, S> {
     /**
      * Applies one committed command. An exception stops every member at this command, so check arguments in the
-     * record's constructor, and express a refusal as a reply.
+     * record's constructor, and express a refusal as a reply. Those checks run again when the log is replayed, so a
+     * later version must never tighten them.
      */
     R apply(C command);
 
     /**
      * Returns the state as a value that later commands leave unchanged: a copy, or a persistent collection. Commands
-     * wait for this call; the value is written by another thread.
+     * wait for this call; the value is written by another thread. {@code Map.copyOf} and {@code Set.copyOf} iterate in
+     * an order that differs between JVMs: copy into a sorted or linked collection.
      */
     S snapshot();
 

@@ -96,8 +96,8 @@ public final class TypedNode<C, R> implements AutoCloseable {
     }
 
     /**
-     * Returns a function of the state, which shows every command committed before this call. The function runs between
-     * two commands; it must change nothing, and return nothing that a later command changes. An election is waited for.
+     * Runs the function and returns its result. It runs between two commands, after all that were committed before
+     * this call. It must change nothing, and return nothing that a later command changes. An election is waited for.
      *
      * @throws RaftException when there is no answer within {@code timeout}, or the node is overloaded or has stopped
      */
@@ -123,7 +123,7 @@ public final class TypedNode<C, R> implements AutoCloseable {
         }
     }
 
-    /** Returns the node, for status, listeners, members and snapshots. Give it no commands of other bytes. */
+    /** Returns the node, for status, listeners and members. Proposing raw bytes through it can stop every member. */
     public RaftNode<R> raft() {
         return node;
     }

@@ -65,6 +65,9 @@ class RecordCodecTest {
     record After(Old.Add first, Old last) {
     }
 
+    record Texts(char first, Map<String, List<String>> all) {
+    }
+
     record Loose(List<Object> things) {
     }
 
@@ -117,6 +120,16 @@ class RecordCodecTest {
         final Codec<After> after = RecordCodec.of(After.class);
         assertEquals(new After(add, null), after.decode(RecordCodec.of(Before.class).encode(new Before(add))));
         assertEquals(new After(add, add), after.decode(after.encode(new After(add, add))));
+    }
+
+    @Test
+    void halfOfASurrogatePairComesBack() {
+        final Codec<Texts> codec = RecordCodec.of(Texts.class);
+        for (final String text : List.of("\uD83D", "a\uDE00b", "\uFFFF0041", Character.toString(0x1F600))) {
+            final Texts texts = new Texts(text.charAt(0), Map.of(text, List.of(text)));
+            assertEquals(texts, codec.decode(codec.encode(texts)));
+        }
+        assertEquals("67efbfbf64383364", HexFormat.of().formatHex(RecordCodec.of(String.class).encode("\uD83D")));
     }
 
     @Test
