@@ -192,12 +192,14 @@ class PeersTest {
             group.connect();
             final Path node = filesOf(group, 0);
             Files.move(node.resolve("publications"), node.resolve("away"));
+            Files.createFile(node.resolve("publications")); // the node would make a missing folder again
             group.join("127.0.0.1");
             locate(group, 2);
             group.turnUntil("it is refused", () -> group.node(0).counters().errors() > 0);
             final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
             assertEquals(Transport.NOT_CONNECTED, group.node(0).offer(2, Transport.CONTROL, frame, 0, 64));
             assertEquals(Transport.ACCEPTED, group.node(0).offer(1, Transport.CONTROL, frame, 0, 64));
+            Files.delete(node.resolve("publications"));
             Files.move(node.resolve("away"), node.resolve("publications"));
             group.connect();
         }

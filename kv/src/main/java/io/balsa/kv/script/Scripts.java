@@ -58,7 +58,7 @@ public final class Scripts {
      * Returns the reply to a request. After a reply that is an error, the script's earlier writes stand.
      *
      * @param words the whole request, name first
-     * @throws CommandException if the script exceeds a bound; the caller discards its writes
+     * @throws io.balsa.kv.command.CommandException if the script exceeds a bound; the caller discards its writes
      */
     public KvReply execute(List<byte[]> words, ScriptHost host) {
         final String name = lowerCase(words.getFirst());
