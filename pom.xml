@@ -43,6 +43,7 @@
     <!-- a fixed stamp: the same source gives the same jars, byte for byte -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- The invoked driver of 1.52 always reports work, so an idle loop would never sleep. -->
     <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.6.0</agrona.version>
     <sbe.version>1.38.1</sbe.version>
@@ -119,7 +120,8 @@
       <dependency>
         <groupId>net.openhft</groupId><artifactId>chronicle-queue</artifactId><version>${chronicle-queue.version}</version>
         <exclusions>
-          <!-- reports usage to a third party -->
+          <!-- Analytics reports usage to a third party; raw records need none of the others. affinity, asm and jffi
+               must stay: without them threads die, or native calls silently do nothing. -->
           <exclusion><groupId>net.openhft</groupId><artifactId>chronicle-analytics</artifactId></exclusion>
           <exclusion><groupId>net.openhft</groupId><artifactId>compiler</artifactId></exclusion>
           <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></exclusion>

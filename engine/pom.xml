@@ -41,7 +41,9 @@
     <profile>
       <!-- Mutation testing of the core: JAVA_HOME=(a JDK 21 or newer) mvn -Ppit verify -pl engine -DskipITs
            It runs inside Maven's own JVM, which the toolchain does not choose: on an older one it would find no test
-           and call that a success. So that is refused, and so is a run that kills too little. -->
+           and call that a success. So that is refused, and so is a run that kills too little.
+           Expected survivors change nothing observable: shortcuts, doubled guards, values that are clamped or reset
+           before their next use, and getters that only the shell calls. -->
       <id>pit</id>
       <build>
         <plugins>

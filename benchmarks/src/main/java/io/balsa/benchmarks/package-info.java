@@ -1,5 +1,6 @@
 /**
- * What a commit costs, beside what the disk and the wire cost in the same run.
+ * Measures a commit beside the bare disk and network, in one run:
+ * {@code mvn -q -Pbench verify -DskipTests -pl benchmarks -am -Dbench.args=--quick}.
  *
  * <p>{@link io.balsa.benchmarks.Main} runs everything and prints one table; each class is also an ordinary JMH
  * benchmark. All groups are three nodes in this one JVM, over real Aeron UDP on loopback, with every commit forced to

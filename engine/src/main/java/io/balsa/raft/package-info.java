@@ -39,5 +39,23 @@
  * <p>Code of the program is called in few places: {@code ApplyCall} calls the state machine and functions of its state,
  * {@code Callers} calls completions, {@code NodeLog} calls log handlers, {@code Listeners} listeners. Each clears the
  * interrupt mark that the code may have left, and lets nothing that it throws end a thread.
+ *
+ * <h2>Reasons</h2>
+ * <ul>
+ * <li>Commands are applied on the loop, since an applier thread would cost each one two hand-overs. The command is
+ * copied first and the call ends the cycle, so the second thread can take over at any time.
+ * <li>{@code look} runs on the loop too. A lock would cost every command, and a descheduled reader would block them.
+ * <li>A snapshot travels as the bytes of its file, and each answer names the next byte wanted. That one number
+ * acknowledges, requests a resend, and resumes after a restart. The leader keeps the log after the snapshot until the
+ * follower has caught up, or the log has grown by twice the snapshot's length plus what it keeps anyway.
+ * <li>Each restore compares the state hash, which exposes an incomplete {@code freeze} or {@code restore} at its first
+ * use.
+ * <li>A handshake names the leader and its address, so a new or wiped server needs to reach only one member. The answer
+ * to a refused handshake names no incarnation; otherwise two servers misled by late ones would refuse each other for
+ * ever.
+ * <li>Only peers can detect an older copy of a directory. A start does not wait for all of them, because one dead node
+ * would then keep another from voting.
+ * <li>There is no {@code module-info}: Aeron, Agrona and Chronicle Queue are automatic modules.
+ * </ul>
  */
 package io.balsa.raft;

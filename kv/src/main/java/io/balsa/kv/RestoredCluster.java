@@ -17,13 +17,16 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.VoteStore;
 
 /**
- * What a cluster made from a backup begins with: as if each member had been sent the backup by a leader and had
- * forgotten its log for it.
+ * Describes the initial state of a restored cluster, whose members start as if they had installed the backup.
+ *
+ * <p>Sessions are kept, and their ids are log indexes. The new log therefore begins a multiple of 10^12 above the
+ * backup, so that it reuses no id which the old cluster gave out later. The cluster id includes the backup's hash and a
+ * random number: members made from different backups, or by a later restore, cannot join by mistake.
  *
  * @param clusterId of the new cluster, equal on all members
- * @param index     the last entry that the state stands for; the new log begins after it
+ * @param index     the last entry that the state covers; the new log begins after it
  * @param term      that entry's term
- * @param founding  drawn when its first members were made; who has it can make the others
+ * @param founding  drawn when its first members were made; needed to restore the others
  */
 public record RestoredCluster(long clusterId, long index, long term, long founding) {
     /**

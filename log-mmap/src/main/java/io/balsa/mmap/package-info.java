@@ -1,5 +1,5 @@
 /**
- * The durable state of one node in one directory: {@link io.balsa.mmap.MmapStorage} is the way in.
+ * Keeps the durable state of one node in one directory. Start at {@link io.balsa.mmap.MmapStorage}.
  *
  * <p>This package has the log, the vote file and their recovery, and what reads a directory beside a running node;
  * {@link io.balsa.mmap.snapshot} the snapshots; {@link io.balsa.mmap.disk} what both ask of a disk.
@@ -19,12 +19,12 @@
  *        metadata.cq4t               the queue's own; means nothing to a later run
  *        spare                       space for votes on a full disk, where file systems copy on write
  *      run-0000000006/
- *        19700101-11LX.cq4           of a former run: read, never appended to; its unused end is given back
+ *        19700101-11LX.cq4           of a former run: read, never appended to; its unused end is truncated
  *    snapshots/                      the newest two, named by index, term and content hash
  *      0000000000000120000-4-9f3c0d5e71a2b846.snapshot
  *      0000000000000110000-4-17d2a90b3ce4f865.snapshot
  *      0000000000000130000-4.saving  being written; deleted at the next start, as is *.receiving
- *      *.snapshot.damaged            found not to be whole at a start, and kept for a person to look at
+ *      *.snapshot.damaged            found damaged at a start, and kept for inspection
  *    damaged/                        what was moved aside when the directory was prepared to be rebuilt
  * </pre>
  *
@@ -59,16 +59,40 @@
  *
  * <p>Three threads share the work of the log. The loop thread builds records in memory and reads. The log thread
  * checksums, copies, forces, and says what is durable. The preparer allocates the next segment, so that a full disk is
- * noticed before an entry is taken, and gives back what is not needed any more. They meet in
+ * noticed before an entry is taken, and frees obsolete segments. They meet in
  * {@link io.balsa.mmap.Progress}.
  *
  * <p>A compaction record says that entries up to {@code baseIndex} may be missing; a reset record, that all entries
  * before it are void and the log goes on behind {@code baseIndex}. When it is durable, segments are deleted from the
- * oldest on, and the pages at the front of the oldest that stays are given back: there are zeros then, from behind its
- * header to the first record that is needed.
+ * oldest on, and the pages at the front of the oldest that stays are punched out: it reads as zeros from its header to
+ * the first record that is needed.
  *
- * <p>What cannot be told: damage to records forced in the last second before a power failure, with nothing written
- * after them, looks like a batch that was never forced. Before that second, and after a crash of the process alone, the
- * vote file knows how long the log was. Damage to the newer slot of the vote file looks like a vote that was cut short.
+ * <p>Two faults are undetectable: damage to records forced in the last second before a power failure, with nothing
+ * written after them, looks like a batch that was never forced. Before that second, and after a crash of the process
+ * alone, the vote file knows how long the log was. Damage to the newer slot of the vote file looks like a vote that was
+ * cut short.
+ *
+ * <h2>Reasons</h2>
+ * <ul>
+ * <li>Chronicle's {@code sync()} reports no errors and misses earlier chunks, so a batch is written and forced by one
+ * call on a {@code DSYNC} channel. Copy-on-write file systems get two calls: a write without space may be retried
+ * there, and a failed force never may.
+ * <li>The library writes only a segment's first record and end mark. Its tailer still reads the log, when moved to each
+ * segment. This relies on mappings that show writes at once, as Linux has on local disks.
+ * <li>Each run has its own queue directory, because the library repairs or appends to files that it finds.
+ * <li>Old records are read by calls: a bad sector under a mapping would kill the process. Mappings are advised for
+ * random access, since read-ahead creates large folios that each force writes whole.
+ * <li>After a failed force the next start rewrites log and snapshot, because that disk may have lost earlier writes
+ * that the page cache still holds. After {@code kill -9} it rewrites only the last batch.
+ * <li>One durable record says what may be missing, so every crash point of a compaction is the same case. Punching out
+ * the oldest file's front keeps the overhead at two segments.
+ * <li>Copy-on-write file systems need space for every write. They get no zeros ahead of the records, and a spare file
+ * of 8 MiB is deleted when a vote or an accepted entry finds no space.
+ * <li>Free space is checked before a segment is allocated: a failing allocation would briefly take the space that a
+ * snapshot needs.
+ * <li>The log's length is in the vote file because older versions refuse to rebuild a directory with unknown files.
+ * <li>A rebuild treats one bad vote slot as a lost vote, since damage looks like a torn write. It leaves a sound
+ * directory alone, since the option tends to stay in a service's command line.
+ * </ul>
  */
 package io.balsa.mmap;

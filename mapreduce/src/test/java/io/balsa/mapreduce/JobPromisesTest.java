@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/MAPREDUCE.md says that a job may ask for, on inputs small enough to be checked by eye. */
+/** What docs/mapreduce.md says that a job may ask for, on inputs small enough to be checked by eye. */
 @Timeout(60)
 final class JobPromisesTest {
     @TempDir
@@ -156,7 +156,7 @@ final class JobPromisesTest {
         for (final int slots : new int[] {1, 2, 7}) {
             final Path out = dir.resolve("out" + slots);
             LocalRun.run(Samples.named("inverted-index").orElseThrow().define(Map.of()).input(dir + "/texts/*")
-                .reduces(3).splitBytes(2_000L * slots).output(out).spec(), new Tasks(), slots, status -> { });
+                .reduces(3).splitBytes(2_000L * slots).output(out).spec(), new Tasks(), slots, status -> {});
             all.add(Texts.contents(out));
         }
         assertEquals(3, all.get(0).size());

@@ -1,5 +1,5 @@
 /**
- * Raft frames over Aeron UDP, with an embedded media driver and without a thread of its own.
+ * Carries Raft frames over Aeron UDP, with an embedded media driver and without a thread of its own.
  *
  * <pre>
  *  node A, loop thread                                                      node B, loop thread
@@ -20,34 +20,38 @@
  * <p><b>Streams.</b> A node subscribes once to each stream on its own address; every peer that sends appears there as
  * an image. Towards each peer it holds one exclusive publication for each stream, so each pair (peer, stream) has a
  * log and a flow-control window of its own: a stopped peer fills only its own window, and bulk never queues in front
- * of a vote. Snapshots, bulk that lasts minutes, share not even a socket with the others: they go to the next port,
+ * of a vote. Snapshots can take minutes, so they go to the next port,
  * with a short window, and one datagram in each turn of the loop. That publication is made when the first snapshot
- * frame is offered, which is refused, and given up some seconds after the last. Session ids are random, so that a
- * restarted peer need not wait for its former image to time out.
+ * frame is offered, which is refused, and closed some seconds after the last, since an open one costs a system call in
+ * every turn. Session ids are random, so that a restarted peer need not wait for its former image to time out.
  *
- * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; whoever calls
+ * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs
- * more than all of Aeron, so there is nobody to wake. What follows: nothing here may block, so names are looked up
+ * more than all of Aeron's work. Nothing here may block, so names are looked up
  * before the loop starts, and later on short-lived threads.
  *
- * <p><b>Members that come, move and go.</b> A new peer gets its publications when it is located, and a forgotten one
- * gives them back. One that is located elsewhere gets new ones once its new address is known, and only if that differs;
+ * <p><b>Members that come, move and go.</b> A new peer gets its publications when it is located, and loses them when it
+ * is forgotten. One that is located elsewhere gets new ones once its new address is known, and only if that differs;
  * frames on their way to the former one are lost. A node says where it is to be found as its configuration does:
  * {@link io.balsa.aeron.AeronConfig.Builder#advertised}, by default where its members say that it is. Datagrams are
  * chosen for each peer: long ones on this host, and 1408 bytes to any other, also where the group began on one host.
  *
  * <p><b>Addresses.</b> A peer's name is looked up again when its connection ends, and while the engine does not hear
- * it; the publications are made anew if the name leads elsewhere. The sender also renews a publication that nobody
- * answers though the peer may be there: a receiver that had no memory for a session passes over all of it for good.
+ * it; the publications are reopened if the name leads elsewhere. The sender also renews an unanswered publication,
+ * because a receiver that once had no memory for a session ignores it permanently.
  *
  * <p><b>Memory.</b> The driver's buffers are files in shared memory, allocated in full before they are used: a full
- * file system is an error when a buffer is made, of which the operator is told, and never a bus error while it is
+ * file system is an error when a buffer is made, which is logged, and never a bus error while it is
  * written. How large they are is chosen at start, see {@link io.balsa.aeron.Profile}; the choice counts the buffers for
  * snapshots to and from every peer, though they are there only while snapshots are. It leaves room for two peers more
- * than there are at the start. One that finds none is tried again every second, and the operator is told.
+ * than there are at the start. A peer without room is logged, and retried every second.
  *
  * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. With a {@link io.balsa.aeron.ClusterKey}, a gate between
  * each socket and the driver seals whole datagrams, Aeron's own included, so the driver reads only what a holder of the
  * key has sent. A dropped datagram is a lost one to Aeron. Without a key, every host that reaches a port is trusted.
+ * The handshake is Balsa's own because the JDK's DTLS takes no pre-shared key.
+ *
+ * <p><b>Garbage.</b> The JDK allocates an address for a datagram whose sender differs from the last one, which mostly
+ * happens at a leader. A socket for each peer would avoid that, at a system call for each in every turn.
  */
 package io.balsa.aeron;

@@ -1,5 +1,5 @@
 /**
- * Raft's rules as a function from inputs to effects: no threads, no clock, no IO, no bytes, no garbage.
+ * Implements Raft's rules as a function from inputs to effects: no threads, no clock, no IO, no bytes, no garbage.
  *
  * <p>Read it next to Figure 2 of the Raft paper. {@link io.balsa.raft.core.RaftCore} is the table of contents: its
  * {@code onX} methods decide which rules apply and in what order. Each rule is one file with its state beside it, and
@@ -21,5 +21,22 @@
  *
  * <p>Three decisions keep it small. It sees indexes and terms, never commands: {@code LogTerms} describes millions of
  * entries by their runs of equal terms. Durability is an input, {@code onPersisted}. Time is an argument.
+ *
+ * <h2>Rules that look odd</h2>
+ * <ul>
+ * <li>A rejection is only a hint and never lowers {@code matchIndex}: it may be older than an acknowledgement. It
+ * carries up to 64 runs of terms, which fit in a control frame.
+ * <li>A follower answers new entries once, when they are durable, and heartbeats at once. So reads never wait for a
+ * follower's disk.
+ * <li>A read waits for the first entry of the leader's term, which shows how far earlier leaders committed.
+ * <li>A server campaigns even if its newest, uncommitted configuration removes it: it may have the only log that can
+ * win.
+ * <li>Votes and pre-votes accumulate across timeouts, and timers pause while a vote is forced. Otherwise a slow network
+ * or disk would prevent every election.
+ * <li>A server with a full or stuck disk campaigns later than the others. It still campaigns, because it can serve
+ * reads.
+ * <li>The core ignores the durability mode. Under {@code MEMORY_QUORUM} the log reports entries earlier, and a server
+ * that crashed returns through {@code Readmission}.
+ * </ul>
  */
 package io.balsa.raft.core;

@@ -1,12 +1,12 @@
 /**
- * The ports of the engine: what it needs from a network, a disk and the user's state machine.
+ * Defines the ports of the engine: what it needs from a network, a disk and the user's state machine.
  *
  * <p>Each port is a contract of shapes, units, threads and errors. The testkit holds a contract suite for each; an
  * adapter that passes it can be plugged in. All methods are called on the node's loop thread unless said otherwise,
  * and none may block on a disk or a network there, except {@link io.balsa.raft.spi.VoteStore#persist} and, in its own
- * time, a state machine; a {@link io.balsa.raft.spi.SnapshotStore} may always wait. The loop thread is one at a time,
- * but not the same one for ever: a slow call of the state machine has the loop go on in another, which sees all that
- * the former one wrote. So no adapter may ask which thread calls it.
+ * time, a state machine; a {@link io.balsa.raft.spi.SnapshotStore} may always wait. One thread runs the loop at a time,
+ * but after a slow call of the state machine another takes over and sees all earlier writes. Adapters must therefore
+ * ignore the identity of the calling thread.
  *
  * <p>Three classes here are tools for both sides of a port. {@link io.balsa.raft.spi.TimerSlack} and
  * {@link io.balsa.raft.spi.Threads} are for code that runs threads of its own, {@link io.balsa.raft.spi.StateHash} is

@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/TESTING.md: a state machine of one's own in the simulator. */
+/** Runs a state machine of one's own in the simulator. */
 class BankExampleTest {
     /** Eight accounts; a command moves an amount from one to another, as far as it is there. */
     private static class Bank implements StateMachine<Long> {
@@ -114,7 +114,7 @@ class BankExampleTest {
             }
         }, Bank::randomTransfer);
         final Violation found = assertThrows(Violation.class,
-            () -> Seeds.play(simulation, 1, 5, line -> { }));
+            () -> Seeds.play(simulation, 1, 5, line -> {}));
         assertTrue(found.getMessage().contains("not deterministic"), found.getMessage());
     }
 }

@@ -28,14 +28,13 @@ import picocli.CommandLine.UnmatchedArgumentException;
     description = "A replicated key/value store on Raft.",
     exitCodeListHeading = "Exit status:%n",
     exitCodeList = {"0:done",
-        "1:the answer is no: the key is absent, the value is another one, the cluster is not well, data is damaged",
+        "1:the answer is no: absent key, unexpected value, unhealthy cluster, damaged data",
         "2:the command line or an argument is wrong, or access is denied; nothing was changed",
         "3:no answer in time, and the message says whether a write may have happened; from a node: its heap was full",
-        "4:this machine cannot do it: a port is in use, a disk is full, stdout takes no answer, data is damaged that a "
-            + "node needs",
+        "4:local failure: port in use, full disk, unwritable stdout, damaged data at a node's start",
         "69:no JDK was found, it refused its options, or Balsa could not be built",
-        "130:stopped by Ctrl-C, in good order", "134:the JVM crashed and left a file hs_err_pid*.log",
-        "137:killed, by somebody or for want of memory", "143:stopped by SIGTERM, in good order"})
+        "130:stopped cleanly by Ctrl-C", "134:the JVM crashed and left a file hs_err_pid*.log",
+        "137:killed by SIGKILL, perhaps for lack of memory", "143:stopped cleanly by SIGTERM"})
 public final class Main implements Runnable {
     /** In the order in which the help lists them. */
     private static final SequencedMap<String, Class<?>> COMMANDS = new LinkedHashMap<>();

@@ -1,5 +1,4 @@
 /**
- * The protocol between clients and nodes, and among nodes: RESP2 and the commands in it, read and written by either
- * side. For other packages of this module.
+ * Reads and writes RESP and its commands, for clients and nodes. Internal.
  */
 package io.balsa.kv.resp;

@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Test;
 
-/** The table of exit statuses in docs/OPERATIONS.md, the help and the code say the same. */
+/** The table of exit statuses in docs/operations.md, the help and the code say the same. */
 final class ExitStatusTableTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| (.*) \\|$");
 
     @Test
     void docsHelpAndCodeAgree() throws Exception {
-        final String page = Files.readString(Path.of("../docs/OPERATIONS.md"));
-        final String section = page.substring(page.indexOf("## Exit status"), page.indexOf("## Looking at a cluster"));
+        final String page = Files.readString(Path.of("../docs/operations.md"));
+        final String section = page.substring(page.indexOf("## Exit status"));
         final Map<String, String> documented = new TreeMap<>();
         final Matcher rows = ROW.matcher(section);
         while (rows.find()) {

@@ -1,5 +1,5 @@
 /**
- * What the storage asks of a disk, as a port: {@link io.balsa.mmap.disk.Disk}. For the storage alone; an embedder needs
+ * Defines the calls that the storage makes to a disk: {@link io.balsa.mmap.disk.Disk}. Internal; embedders use
  * {@code io.balsa.mmap.MmapStorage}.
  */
 package io.balsa.mmap.disk;

@@ -1,6 +1,6 @@
 /**
- * The snapshots of a node: how they lie in their files, and how they come there. For the storage alone; an embedder
- * needs {@code io.balsa.mmap.MmapStorage}, and {@code SnapshotCopy} for backups.
+ * Writes, receives and reads the snapshot files of a node. Internal; embedders use {@code io.balsa.mmap.MmapStorage},
+ * and {@code SnapshotCopy} for backups.
  *
  * <pre>
  *  SnapshotFiles       the store: saves, receives, keeps the newest two, and looks for damage when it is opened
@@ -10,5 +10,9 @@
  *  SnapshotReader      a file ------&gt; a state
  *  PacedFile  Pace     writes in steps, each forced and followed by a rest, so that the log hardly notices
  * </pre>
+ *
+ * <p>A force of the log waits for the step before it, so the size of a step matters more than the rate;
+ * {@code SnapshotCost} in the tests measures both. A received snapshot is allocated in advance, so a full disk shows
+ * before the transfer.
  */
 package io.balsa.mmap.snapshot;

@@ -1,5 +1,5 @@
 /**
- * Who decides which task runs where, and remembers what has been done.
+ * Decides which task runs where, and records what has been done.
  *
  * <pre>
  *   workers, clients --requests--> RequestLink --> Coordinator --commands--> RaftNode --> JobStateMachine
@@ -14,5 +14,24 @@
  *
  * <p>Payload stays out of the log. It holds the names, lengths and checksums of files; those are on a file system that
  * all processes see.
+ *
+ * <h2>Reasons</h2>
+ * <ul>
+ * <li>A worker that dies together with the leader is noticed up to one lease later: the price of unreplicated leases. A
+ * pause of the leader extends all leases.
+ * <li>Every request is idempotent, so there are no sessions. Submitters draw job ids, slots number their claims, and
+ * reports name their attempt. A late copy of a claim gets no task, since no worker would run it.
+ * <li>A claim without a task waits at the leader, so reduces start as soon as the last map ends.
+ * <li>An attempt whose lease expired may still win; otherwise a task longer than a fixed lease would never end. A
+ * second winner is refused.
+ * <li>A reduce that cannot read its input has not failed: the map runs again. Losses are bounded by attempts times
+ * maps.
+ * <li>The coordinator renames the outputs before the job is done. Renaming is idempotent, so the next leader can finish
+ * it.
+ * <li>Clients ask the next coordinator after a second and still accept the first answer. A slow service would otherwise
+ * look dead.
+ * <li>The election timeout is one second, so tasks that keep every processor busy cause no elections.
+ * <li>Workers use {@code RequestLink}, since their addresses are unknown and their messages exceed a Raft frame.
+ * </ul>
  */
 package io.balsa.mapreduce.coordinator;

@@ -1,5 +1,4 @@
 /**
- * What passes between those who decide which task runs where and those who run one: tasks, results, and the ways in
- * which a task ends without a result.
+ * Defines what coordinators and workers exchange: tasks, results and failures.
  */
 package io.balsa.mapreduce.task;

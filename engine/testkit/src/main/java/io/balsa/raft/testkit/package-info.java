@@ -1,7 +1,24 @@
 /**
- * A whole group in one thread, driven by one seed: real nodes over a simulated network, disk and clock, with the
- * safety properties checked as it runs. {@link io.balsa.raft.testkit.Simulation} is the way in; bring your own state
- * machine and commands. {@link io.balsa.raft.testkit.SimLab} is for stories of your own: what happens to which server,
- * step by step.
+ * Simulates a whole group in one thread from one seed: real nodes over a simulated network, disk and clock.
+ * {@link io.balsa.raft.testkit.Simulation} runs your state machine under random faults, and
+ * {@link io.balsa.raft.testkit.SimLab} under steps that you script.
+ *
+ * <pre>{@code Seeds.play(Simulation.of(Bank::new, Bank::randomTransfer), 1, 1_000, System.out::println);}</pre>
+ *
+ * <p>The faults are lost, late, repeated and reordered frames; partitions, also one-way and bridged; crashes within a
+ * call; torn writes; slow and failing forces; full, damaged and lost disks; failing snapshots; pauses; and clocks that
+ * drift or jump. When they end, the group must elect, commit and agree in bounded time. After every event:
+ * <ul>
+ * <li>The safety properties of the paper's Figure 3 hold.
+ * <li>Term, commit index and applied index only rise. A vote is cast once in a term, and forced before it is sent.
+ * <li>Acknowledged entries are durable on a majority, and a durable snapshot covers what a log has dropped.
+ * <li>Replicas have equal replies and state hashes.
+ * <li>Each operation is answered once, and a rejected command is never applied.
+ * <li>A read shows all that was committed before it began.
+ * <li>A node has no work due before the time until which it asked to sleep.
+ * </ul>
+ *
+ * <p>To check an invariant of your own, throw from {@code apply}: the report names the entry and the seed. The package
+ * {@code linearizability} checks histories of a whole service, and {@code contract} checks adapters and state machines.
  */
 package io.balsa.raft.testkit;

@@ -80,7 +80,7 @@ class Lab2BTest {
         LabSuite.requireCommits(12, suite.play(AgreementLab.COUNTS));
     }
 
-    /** As few as the best of the course's own figures. PreVote adds one question to each peer, see docs/LABS.md. */
+    /** As few as the best of the course's own figures. PreVote adds one question to each peer. */
     @Test
     @DisplayName("the Raft of the paper takes 16 requests for 2B-01 and 48 for 2B-02")
     void requestsOfPlainRaft() throws InterruptedException {

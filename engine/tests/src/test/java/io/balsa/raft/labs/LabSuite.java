@@ -15,8 +15,8 @@ import org.junit.jupiter.api.TestInfo;
 
 /**
  * Plays the lab scenarios of one test class on simulated servers, each under many seeds. {@code -Dseed=N} plays one
- * seed and tells its last events, {@code -Dseeds=N} plays that many, {@code -Dlabs.rewrite=true} writes the medians of
- * the figures into docs/LABS.md.
+ * seed and tells its last events, {@code -Dseeds=N} plays that many. The medians of the figures go to
+ * {@code target/labs}.
  */
 final class LabSuite {
     private static final int SEEDS = 10;

@@ -1,2 +1,4 @@
-/** What must hold in every run: Figure 3 of the Raft paper and the promises of the public API, one class each. */
+/**
+ * Checks what must hold in every run: Figure 3 of the Raft paper and the API's promises, one class each.
+ */
 package io.balsa.raft.testkit.checks;

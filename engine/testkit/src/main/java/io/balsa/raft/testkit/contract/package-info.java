@@ -1,2 +1,4 @@
-/** What every adapter of a port must do, as abstract test classes that an adapter's own test extends and supplies. */
+/**
+ * Specifies each port as abstract test classes, which an adapter's own test extends.
+ */
 package io.balsa.raft.testkit.contract;

@@ -1,6 +1,8 @@
 /**
- * Known pitfalls, planted: each is a small change of the product's source, made in memory while the tests run, and a
- * test is named that must report it. A test suite that lets one of them live is weaker than it looks.
- * {@link io.balsa.raft.testkit.mutants.MutationGate} is the way in.
+ * Plants known bugs and checks that a named test catches each. Start at
+ * {@link io.balsa.raft.testkit.mutants.MutationGate}.
+ *
+ * <p>A mutant is a few replaced source lines, compiled in memory. Switches in the product would ship, and changed
+ * bytecode would be unreadable.
  */
 package io.balsa.raft.testkit.mutants;
