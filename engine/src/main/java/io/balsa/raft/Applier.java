@@ -198,7 +198,7 @@ final class Applier<R> {
     private void finishApply() {
         if (call.failure != null) {
             final String cure = call.failure instanceof OutOfMemoryError ? "give it more heap (-Xmx)"
-                : "mend the state machine";
+                : "fix the state machine";
             throw new RaftException("the state machine threw at entry " + call.index + " of term " + call.term + " ("
                 + Stop.oneLine(call.failure) + "): this node stops there, since skipping an entry would make it"
                 + " diverge; " + cure + " and start it again", call.failure);
@@ -224,8 +224,8 @@ final class Applier<R> {
 
     private void finishFreeze() {
         if (call.failure != null) {
-            throw new RaftException("the state machine threw when it was to show its state after entry " + call.index
-                + " (" + Stop.oneLine(call.failure) + "): this node stops, since its state may be half of one; mend the"
+            throw new RaftException("the state machine threw in freeze after entry " + call.index
+                + " (" + Stop.oneLine(call.failure) + "): this node stops, since its state may be inconsistent; fix the"
                 + " state machine and start it again", call.failure);
         }
         snapshots.frozen(call.index, call.term, call.stateHash, call.view);
@@ -245,7 +245,7 @@ final class Applier<R> {
                 + (call.failure == null ? "its digest is " + Long.toHexString(call.stateHash) + ", not "
                     + Long.toHexString(call.expectedHash()) : Stop.oneLine(call.failure))
                 + "): this node stops; run the version of the state machine that wrote it, or start this node with"
-                + " --rebuild", call.failure);
+                + " BalsaNode.rebuild(true)", call.failure);
         }
         snapshots.meters().restored(call.snapshot, call.endedNs - call.startedNs);
         if (toRestore != null && toRestore.index() == call.index) { // else another one has come meanwhile

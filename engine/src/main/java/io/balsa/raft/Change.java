@@ -10,8 +10,8 @@ import io.balsa.raft.spi.Membership.Member;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the members of a group are to be, for {@link RaftNode#change}. It names the end and not the steps, so it may be
- * asked for twice: the second caller waits for the same end.
+ * Describes the wanted members of a group, for {@link RaftNode#change}. A change is idempotent: a second caller waits
+ * for the same result.
  */
 @NullMarked
 public sealed interface Change {
@@ -23,7 +23,7 @@ public sealed interface Change {
     record AddLearner(int id, String address) implements Change {
     }
 
-    /** A server joins in the place of another one, which may be dead: a majority decides in every moment between. */
+    /** A server joins in the place of another one, which may be dead: the group keeps serving. */
     record Replace(int leaving, int id, String address) implements Change {
     }
 
@@ -35,7 +35,7 @@ public sealed interface Change {
     record Move(int id, String address) implements Change {
     }
 
-    /** Newcomers that the group still waits for do not join after all, and whom they were to replace stays. */
+    /** Abandons the newcomers that are still catching up, and keeps the members that they were to replace. */
     record Cancel() implements Change {
     }
 
@@ -97,9 +97,9 @@ public sealed interface Change {
     }
 
     /**
-     * Returns the members that the group is to go on with, on its way there.
+     * Returns the next membership on the way to this change.
      *
-     * @param now the present ones; what is under way there is given up
+     * @param now the present ones; a change under way is abandoned
      * @throws IllegalArgumentException when that makes no sense; it says why
      */
     default Membership from(Membership now) {
@@ -110,8 +110,8 @@ public sealed interface Change {
                 requireMember(now, replace.leaving);
                 if (replace.leaving == replace.id) {
                     throw new IllegalArgumentException(
-                        "node " + replace.id + " cannot take its own place: start it with "
-                            + "--rebuild, or give the new machine another id");
+                        "node " + replace.id + " cannot take its own place: start it with BalsaNode.rebuild(true), or "
+                            + "give the new machine another id");
                 }
                 yield voting(joined(now, replace.id, replace.address), Optional.of(replace.id),
                     Optional.of(replace.leaving));

@@ -7,26 +7,26 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public sealed interface ChangeOutcome {
     /**
-     * It is complete and cannot go any more.
+     * The change is committed.
      *
      * @param index of the entry that says so; 0 where the group was founded so
      */
     record Done(long index, Membership members) implements ChangeOutcome {
     }
 
-    /** This node does not lead; ask the one that did, last we heard, or {@link Outcome.Rejected#NO_LEADER}. */
+    /** This node is not the leader; the hint is the last known leader, or {@link Outcome.Rejected#NO_LEADER}. */
     record NotLeader(int leaderHint) implements ChangeOutcome {
     }
 
     /**
      * Nothing was changed.
      *
-     * @param reason what is against it and what to do, as one line
+     * @param reason why, and what to do, as one line
      */
     record Refused(String reason) implements ChangeOutcome {
     }
 
-    /** It may be complete, or become so: {@link RaftStatus#members} tells. */
+    /** The change may be complete, or complete later; check {@link RaftStatus#members}. */
     record Unknown(Outcome.Cause cause) implements ChangeOutcome {
     }
 }

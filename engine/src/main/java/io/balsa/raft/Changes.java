@@ -132,7 +132,7 @@ final class Changes {
         final boolean waits = newest.next().length > 0;
         refuseIf(waits && !(one.change instanceof Change.Cancel) && !sameEnd(one.change, newest),
             "another change is under way and waits for a newcomer to catch up: " + newest.membership().members()
-                + "; let it, or cancel it");
+                + "; wait for it, or cancel it");
         if (waits && !(one.change instanceof Change.Cancel)) {
             one.begun = true; // somebody else has asked for the same
             return;

@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Told once what became of a command handed to {@link RaftNode#offer}. Called on the node's loop thread: it must be
+ * Receives the outcome of a command given to {@link RaftNode#offer}, once. Called on the node's loop thread: it must be
  * short and must not block, since heartbeats wait for it. What it throws is logged, and the node goes on; only an
  * {@link OutOfMemoryError} stops it.
  *

@@ -234,7 +234,7 @@ final class Greetings {
     }
 
     /**
-     * A peer that knows a later run of this very store than we are has met the original of which this is a copy. So has
+     * A peer that knows a later run of this store than we are has met the original of which this is a copy. So has
      * one that remembers more of former runs than this one has kept.
      */
     private void lookForCopies(EnvelopeDecoder envelope) {
@@ -245,7 +245,7 @@ final class Greetings {
             storage.votes().demote(hello.knownBoot() >>> 32);
             throw new RaftException("node " + envelope.from() + " knows a later state of this directory than it is in: "
                 + "it is an older copy, or there are two, and it has forgotten votes and entries. This node stops; it "
-                + "may be started again, and then is rebuilt by its peers before it votes");
+                + "may be started again, and is then rebuilt by its peers before it votes");
         }
     }
 }

@@ -75,13 +75,13 @@ final class HandOvers {
             return !one.begun && one.outcome.complete(Optional.of(whyNot(one.to)));
         }
         return core.administration().successor() < 0 && one.outcome.complete(Optional.of(
-            "the other member did not take over in time, and this node leads on: try again when it keeps pace"));
+            "the other member did not take over in time, and this node still leads: try again when it has caught up"));
     }
 
     private String whyNot(int to) {
         final int other = core.administration().successor();
         if (other >= 0) {
-            return "node " + other + " was asked to lead just now: try again when it does, or has not";
+            return "node " + other + " was asked to lead just now: try again when that hand-over has ended";
         }
         return to < 0 ? NOBODY : "node " + to + " is no voter that answers";
     }

@@ -28,7 +28,7 @@ public sealed interface Outcome<R extends @Nullable Object> {
 
     /** Why a command was refused. */
     enum Reason {
-        /** This node does not lead; the hint says who did, last we heard. */
+        /** This node is not the leader; the hint is the last known leader. */
         NOT_LEADER,
         /** Too much is under way; try again a little later. */
         OVERLOADED,

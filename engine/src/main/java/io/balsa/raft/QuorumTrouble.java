@@ -117,13 +117,13 @@ final class QuorumTrouble implements Rows.Table {
 
     private Optional<String> describe(boolean mayLackAQuorum) {
         if (stranger != NO_STRANGER) {
-            return Optional.of("node " + stranger + " takes this node for a member of its group, but is none of the "
-                + "members that this node was started with: nothing is heard from there. Nodes that count different "
+            return Optional.of("node " + stranger + " takes this node for a member of its group, but is not among the "
+                + "members that this node was started with: its messages are dropped. Nodes that count different "
                 + "members lose acknowledged commands; stop both, and start all with the same member ids");
         }
         if (someDiffer()) {
-            return Optional.of("entries count at another time with node " + those(differs) + " than here, where it is "
-                + durability + ": nothing is heard from there; all members must be formatted alike");
+            return Optional.of("the durability is different at node " + those(differs) + " than here, where it is "
+                + durability + ": its messages are dropped; give all members the same durability");
         }
         if (!mayLackAQuorum) {
             return Optional.empty();
@@ -140,12 +140,12 @@ final class QuorumTrouble implements Rows.Table {
         if (recovers) {
             return IntStream.range(0, rows.count()).noneMatch(row -> missing[row]) ? Optional.empty()
                 : Optional.of("the unsafe recovery waits for node " + those(missing) + " to be started with "
-                    + "--unsafe-recover as well");
+                    + "RaftConfig.unsafeRecovery as well");
         }
         return Optional.of("no quorum can be formed: this node and too many others ended without a clean stop, and may "
             + "lack entries that they acknowledged (MEMORY_QUORUM). Stop all nodes and start each once with "
-            + "--unsafe-recover: the group goes on with the longest log that is left, and writes that no disk kept are "
-            + "lost");
+            + "RaftConfig.unsafeRecovery: the group goes on with the longest log that is left, and writes that no disk "
+            + "kept are lost");
     }
 
     private String those(boolean[] which) {

@@ -88,7 +88,7 @@ public final class RaftAgent<R> {
     private Optional<String> failure = Optional.empty();
 
     /**
-     * A node as its directory remembers it. The agent owns {@code storage} and {@code transport} from here on.
+     * Recovers a node from its storage. The agent owns {@code storage} and {@code transport} from here on.
      *
      * @param offLoop runs tasks that wait for the disk: one writes a snapshot, one reads one, one receives one. At most
      *                three run at once, best on threads of their own. Tasks may be dropped once the agent is closed
@@ -386,8 +386,7 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * How long this node may be left alone after a cycle that did nothing, unless somebody hands it something or the
-     * transport or the log has news.
+     * Returns how long the node may sleep after an idle cycle, unless a caller, the transport or the log wakes it.
      */
     public long restNs() {
         if (proposals.isWaitedFor() || changes.areWaitedFor() || handOvers.areWaitedFor()) {

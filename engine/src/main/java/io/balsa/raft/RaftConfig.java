@@ -10,14 +10,14 @@ import io.balsa.raft.spi.StateMachine;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How one node takes part in its group. Every bound is checked here; a node never starts with a configuration that
+ * Holds the settings of one node. Every bound is checked here; a node never starts with a configuration that
  * cannot work. {@link #builder} sets any of these by name.
  *
  * @param nodeId            this node, one of {@code members}
  * @param members           the ids of all voters, 1 to 63 of them, 3, 5 or 7 in practice
  * @param electionTimeout   T: a follower that hears nothing campaigns after a time drawn from [T, 2T). 10 ms to 10
  *                          min, 300 ms by default; keep it above the longest pause of collector and network
- * @param heartbeatInterval how often a leader speaks when it has nothing to say; 1 ms to a third of T, 50 ms by
+ * @param heartbeatInterval how often an idle leader sends heartbeats; 1 ms to a third of T, 50 ms by
  *                          default, so that two may be lost
  * @param preVote           ask before campaigning (thesis §9.6); off only in tests
  * @param checkQuorum       a leader that hears no majority for T steps down (thesis §6.2); off only in tests
@@ -42,8 +42,8 @@ import org.jspecify.annotations.NullMarked;
  *                          64 MiB by default
  * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 64 MiB by default,
  *                          which leaves network and disk to the log
- * @param diskStallTimeout  a leader whose own disk has made nothing durable for so long steps down; until then commits
- *                          go on through the followers; 10 ms to a day, 5 s by default
+ * @param diskStallTimeout  a leader whose own disk has made nothing durable for this long steps down; until then
+ *                          commits go on through the followers; 10 ms to a day, 5 s by default
  * @param advertise         a short text shown to peers in their {@link RaftStatus}, such as this node's client address
  * @param unsafeRecovery    all members were told to go on with the longest log that is left, though entries that were
  *                          acknowledged may be lost; only under {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM},

@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member of a Raft group, embedded in this process. Any thread may call it; blocking calls are made for virtual
  * threads. All consensus work happens on one platform thread at a time, of two that the node starts and owns: while the
- * state machine takes its time in one of them, the other goes on with everything else.
+ * state machine is slow in one of them, the other goes on with everything else.
  *
  * @param <R> the state machine's result
  */
 @NullMarked
 public final class RaftNode<R extends @Nullable Object> implements AutoCloseable {
-    /** {@link #offer}: taken; the completion will be told. */
+    /** {@link #offer}: accepted; the completion will be called. */
     public static final int ACCEPTED = Proposals.ACCEPTED;
     /** {@link #offer}: too much is under way; nothing was taken. */
     public static final int OVERLOADED = Proposals.OVERLOADED;
@@ -453,9 +453,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * How old the state here may be: all that was committed so long ago is applied. Ask before you read: the state can
-     * only have become newer since. It is kept up to date while somebody reads by {@link Reading}; empty before that,
-     * and where no leader could be asked.
+     * Returns an upper bound on the age of this member's state: every older commit is applied. Ask before you read: the
+     * state can only have become newer since. It is kept up to date while callers read by {@link Reading}; empty before
+     * that, and where no leader could be asked.
      */
     public Optional<Duration> age() {
         final long asOfNs = agent.currentAsOfNs();
@@ -512,7 +512,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** A thread of this node goes on with the state machine and the completions: it cannot wait for what comes next. */
     private void refuseToWaitForItself(String call, String instead) {
         if (NodeThread.isOf(this)) {
-            throw new IllegalStateException(call + " was called by the state machine or a completion of this very node,"
+            throw new IllegalStateException(call + " was called by the state machine or a completion of this node,"
                 + " and would wait for itself: use " + instead + " and do not wait for its answer there");
         }
     }
@@ -540,7 +540,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Changes who belongs to the group, and waits until that is complete. Voters change by way of a joint phase, in
+     * Changes the members of the group, and waits until that is complete. Voters change by way of a joint phase, in
      * which a majority of the old ones and one of the new must agree, so the group goes on serving; newcomers are sent
      * the log before they vote. Ask the leader.
      *
@@ -577,10 +577,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Has another member lead in this one's place, without the pause of an election: callers that ask there meanwhile
-     * wait for about a heartbeat. Commands that reach this node in the last moments are refused as by a follower.
+     * Transfers leadership without the pause of an election; callers wait for about a heartbeat. Commands that reach
+     * this node in the last moments are refused as by a follower.
      *
-     * @param to who is to lead; empty for the one that has most of the log
+     * @param to the next leader; empty for the one that has most of the log
      * @return why it did not happen, as one line; empty when another one leads
      */
     public Optional<String> handOver(OptionalInt to, Duration timeout) {
@@ -652,7 +652,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Completes when the node has ended: with nothing after {@link #close}, with the reason after it stopped by itself.
-     * A service that cannot go on without its node ends here as well, so that whoever supervises it starts it again.
+     * A service that cannot go on without its node ends here as well, so that its supervisor restarts it.
      * Completes on a virtual thread, never exceptionally.
      */
     public CompletableFuture<Optional<String>> ended() {
@@ -664,7 +664,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * state machine is in a slow call. That call is waited for last, so that nothing of the node runs once this has
      * returned; a line in the log says so. A call, or a completion, that has not returned after ten seconds is
      * interrupted, and after ten more this returns without it. Called from the state machine or from a completion, it
-     * returns at once; in a shutdown hook it does not wait for whoever called {@link System#exit}.
+     * returns at once; in a shutdown hook it does not wait for the thread that called {@link System#exit}.
      */
     @Override
     public void close() {
@@ -680,7 +680,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             second.interrupt();
             if (!haveEnded(patienceNs)) {
                 final NodeThread stays = !ended ? loop : first.isAlive() ? first : second;
-                final String what = ended ? "is closed but for " : "cannot close its files yet: it waits for ";
+                final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
                 log.warn(what + stays.getName() + ", which has not come back from " + stays.place()
                     + "; the rest follows when that returns");
                 log.flush(LOG_NS);

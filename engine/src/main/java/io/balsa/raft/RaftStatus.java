@@ -9,26 +9,26 @@ import io.balsa.raft.spi.Membership;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One node as it saw itself a moment ago.
+ * Holds the recent state of one node.
  *
  * @param role           {@link Role#FOLLOWER} once the node has ended, whatever it was
  * @param leaderId       who leads as far as this node knows, or {@link Outcome.Rejected#NO_LEADER}; that also once the
  *                       node has ended
  * @param durableIndex   the last index forced to this node's disk
  * @param voter          false while this node neither votes nor counts
- * @param durability     when an entry counts
+ * @param durability     when an entry is acknowledged
  * @param quorumTrouble  why no quorum can be formed as far as this node knows, and what an operator must do
  * @param peers          the other members; progress fields are 0 unless this node leads
  * @param framesDropped  received frames that did not fit: other cluster, other node, former incarnation, malformed
  * @param sendsRefused   frames the transport did not take
- * @param snapshots      what stands for the front of the log
+ * @param snapshots      the snapshots and the start of the log
  * @param stateCheck     how the members' states compare
  * @param slowApplies    how often the state machine kept the node waiting
  * @param stages         how long commands took from stage to stage of their way, within the last ten seconds or so
  * @param failure        why the node stopped by itself, if it did
- * @param members        who belongs to the group by this node's log, and which entry says so; a change of them is under
+ * @param members        the members according to this node's log, and which entry says so; a change of them is under
  *                       way while some {@link Membership.Member#voted} or {@link Membership.Member#willVote}
- * @param removed        whether this node belongs to the group no more
+ * @param removed        whether this node was removed from the group
  */
 @NullMarked
 public record RaftStatus(int nodeId, Role role, long term, int leaderId, long lastIndex, long durableIndex,
@@ -36,7 +36,7 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
                          Optional<String> quorumTrouble, long elections, List<Peer> peers, long framesDropped,
                          long sendsRefused, Snapshots snapshots, StateCheck stateCheck, SlowApplies slowApplies,
                          List<Stage> stages, Optional<String> failure, Membership.Entry members, boolean removed) {
-    /** Of a node that does not say who the members are. */
+    /** Creates a status without members. */
     public RaftStatus(int nodeId, Role role, long term, int leaderId, long lastIndex, long durableIndex,
                       long commitIndex, long appliedIndex, boolean voter, long clusterId, Durability durability,
                       Optional<String> quorumTrouble, long elections, List<Peer> peers, long framesDropped,
@@ -50,7 +50,7 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
     /**
      * A peer as the leader sees it.
      *
-     * @param matchIndex counts over there, see {@link Durability}
+     * @param matchIndex the last entry that the peer acknowledged, see {@link Durability}
      * @param nextIndex  the next entry to send
      * @param streaming  true while entries flow without waiting, false while one probe at a time looks for the match
      * @param connected  whether a frame of its present incarnation has been heard; on a leader, lately
@@ -61,9 +61,9 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
     }
 
     /**
-     * What stands for the front of the log.
+     * Describes the snapshots and the start of the log.
      *
-     * @param index      the last entry that this node's newest snapshot stands for, 0 if it has none
+     * @param index      the last entry that this node's newest snapshot covers, 0 if it has none
      * @param firstIndex the first entry that the log still holds
      * @param taken      how many snapshots this node has taken since it started
      * @param installed  how many it has received from leaders since it started
@@ -74,7 +74,7 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
      */
     public record Snapshots(long index, long firstIndex, long taken, long installed, boolean writing, long received,
                             long receiving, Optional<String> failure) {
-        /** There is none, and the log is whole. */
+        /** No snapshot, and an uncompacted log. */
         public static final Snapshots NONE = new Snapshots(0, 1, 0, 0, false, 0, 0, Optional.empty());
     }
 
@@ -85,17 +85,17 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
      * @param longestMs the longest of them in milliseconds, the one under way included
      */
     public record SlowApplies(long count, long longestMs) {
-        /** There was none. */
+        /** No slow calls. */
         public static final SlowApplies NONE = new SlowApplies(0, 0);
     }
 
     /**
-     * How long a stage of a command's way took, of those commands that were followed: one after the other.
+     * Holds the durations of one stage, for commands that are sampled one at a time.
      *
      * @param name  queue: from the caller to the loop; send: until it is on the network; force: from the append to
      *              this node's disk; commit: from the append until it is committed; apply: until it is executed;
      *              answer: telling the caller; total; follower_force: on a follower, from arrival to its disk
-     * @param count how many were followed
+     * @param count how many were sampled
      */
     public record Stage(String name, long count, long p50Ns, long p99Ns, long maxNs) {
     }

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Told once whether a read may be served; on the node's loop thread, as {@link Completion} describes. */
+/** Learns once whether a read may be served, on the loop thread as {@link Completion} describes. */
 @NullMarked
 public interface ReadCompletion {
     /** See {@link ReadOutcome.Readable}. */

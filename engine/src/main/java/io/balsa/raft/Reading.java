@@ -38,8 +38,8 @@ public final class Reading {
     }
 
     /**
-     * Everything that was committed so long ago, at any member. No two clocks are compared: a member counts from when
-     * it asked the leader.
+     * Returns a reading at any member that shows every commit older than {@code age}. No two clocks are compared: a
+     * member counts from when it asked the leader.
      *
      * @throws IllegalArgumentException when {@code age} is not positive
      */

@@ -146,7 +146,7 @@ final class Snapshots {
         if (!writing) {
             freezeIsWanted = true;
             renewing = true;
-            tell("the snapshot up to entry " + newest.map(Snapshot::index).orElse(0L) + " is of no use (" + why
+            tell("the snapshot up to entry " + newest.map(Snapshot::index).orElse(0L) + " is unusable (" + why
                 + "): another is written from memory; check the disk");
         }
     }
@@ -191,8 +191,8 @@ final class Snapshots {
         writing = false;
         final boolean noMemory = cause instanceof OutOfMemoryError;
         if (!noMemory && !(cause instanceof StorageException)) {
-            throw new RaftException("the state could not be written (" + cause + "): this node stops, since what it "
-                + "would leave to the others is not its state; mend the state machine's view", cause);
+            throw new RaftException("the state could not be written (" + cause + "): this node stops, since its "
+                + "snapshot would be wrong; fix the state machine's view", cause);
         }
         if (config.snapshotEveryBytes() > 0) {
             dueAtBytes = bytesSinceNewest + Math.max(1, config.snapshotEveryBytes() / 4);
@@ -200,7 +200,7 @@ final class Snapshots {
         final String why = noMemory ? "this process is out of memory; give it more heap (-Xmx)" : cause.getMessage();
         failure = Optional.of(why);
         events.snapshotFailed(why);
-        tell("no snapshot was taken, the log grows on: " + why);
+        tell("no snapshot was taken, the log keeps growing: " + why);
         requests.refuse(why);
     }
 

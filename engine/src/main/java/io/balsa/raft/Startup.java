@@ -57,7 +57,7 @@ final class Startup {
     /**
      * Reads who belongs to the group. Where nothing says so, those do that the node was started with, for ever.
      *
-     * @param leadsToSnapshot whether the log is one that the newest snapshot stands for the front of; any other says
+     * @param leadsToSnapshot whether the log is one that the newest snapshot covers the front of; any other says
      *                        nothing that counts
      * @throws RaftException when the directory was made for others
      */
@@ -108,9 +108,9 @@ final class Startup {
         log.recoveredTerms(terms::recovered);
         final long covered = newest.map(Snapshot::index).orElse(0L);
         if (covered < log.firstIndex() - 1) {
-            throw new LogCorruptException("the log begins with entry " + log.firstIndex() + ", but the newest snapshot"
-                + " that is whole stands for entries up to " + covered + ": those between are lost here; start this"
-                + " node with --rebuild, so that its peers give them back");
+            throw new LogCorruptException("the log begins with entry " + log.firstIndex() + ", but the newest intact "
+                + "snapshot covers entries up to " + covered + ": those between are lost here; start this node with "
+                + "BalsaNode.rebuild(true), so that its peers restore them");
         }
         return new RecoveredLog(terms,
             newest.filter(snapshot -> terms.recoveredSnapshot(snapshot.index(), snapshot.term())).isEmpty());

@@ -199,8 +199,8 @@ final class StateChecks implements Rows.Table {
             throw new RaftException("the state of this node differs from that of the majority since some entry in "
                 + range(index) + " (state hash " + Long.toHexString(own) + ", the majority has "
                 + Long.toHexString(agreedHashAt[slot]) + "): this node stops, since it would serve what the others "
-                + "never had; look for what its state machine takes from elsewhere than the log, mend it and start it "
-                + "again: it applies the log anew");
+                + "never had; look for nondeterminism in its state machine, fix it and restart the node, which replays "
+                + "the log");
         }
     }
 
@@ -213,7 +213,7 @@ final class StateChecks implements Rows.Table {
         }
         if (votersFor(slot, NO_HASH) == 0) {
             throw new RaftException(found + " and no majority agrees: this leader stops, since it cannot tell who is "
-                + "right; compare the versions of the state machine on all nodes, mend it and start them again");
+                + "right; compare the versions of the state machine on all nodes, fix it and start them again");
         }
         if (mismatch.isEmpty()) {
             worthTelling = found + "; when the others have reported, those that differ from a majority will stop";

@@ -76,7 +76,7 @@ class ChangeTest {
     void whatMakesNoSenseIsRefused() {
         final String stranger = refusal(Change.remove(9), THREE);
         assertTrue(stranger.contains("node 9 is no member") && stranger.contains("[1, 2, 3]"), stranger);
-        assertTrue(refusal(Change.replace(2, 2, "h2:1"), THREE).contains("--rebuild"));
+        assertTrue(refusal(Change.replace(2, 2, "h2:1"), THREE).contains("BalsaNode.rebuild(true)"));
         assertTrue(refusal(Change.remove(1), members("1v 2")).contains("the only one that votes"));
         assertTrue(refusal(Change.move(9, "h:1"), THREE).contains("no member"));
     }

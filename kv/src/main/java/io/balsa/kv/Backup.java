@@ -33,8 +33,8 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * The whole store in one file: a snapshot that some member took, byte for byte. A backup that bears its name is whole,
- * verified and durable.
+ * Saves, verifies and restores the whole store as one file, a copy of a member's snapshot. A backup under its final
+ * name is complete, verified and durable.
  */
 public final class Backup {
     private static final String UNFINISHED = ".unfinished";
@@ -245,8 +245,8 @@ public final class Backup {
      * @param members     all members of the new cluster and where their peers reach them
      * @param clusterName of the new cluster
      * @return what the new cluster begins with
-     * @throws IllegalArgumentException when the name and the members are those of the cluster backed up, or a member
-     *                                  is none
+     * @throws IllegalArgumentException when the name and the members are those of the cluster backed up, or a
+     *         directory's id is not among the members
      * @throws LogCorruptException      when the backup is damaged: nothing was made
      * @throws RaftException            when it cannot be read, or a directory is in use or cannot be written
      */
@@ -257,7 +257,7 @@ public final class Backup {
 
     /**
      * Makes further members of a cluster that {@link #restore} began, before any of it has started. <b>A member of a
-     * cluster that has started must never be made so</b>: it would vote as one that has promised nothing yet, and the
+     * cluster that has started must never be restored</b>: it would vote as one that has promised nothing yet, and the
      * cluster could lose what it acknowledged. Such a member is rebuilt, see {@link KvNode.Options#rebuild()}.
      *
      * @param founding {@link RestoredCluster#founding()} of the first ones. Those made with another, from another

@@ -71,7 +71,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * What one node says of itself, as a JSON object; the fields are listed in the package's description.
+     * Returns the status of one node as a JSON object; docs/operations.md lists the fields.
      *
      * @throws KvException.Unavailable when it does not answer
      */
@@ -89,7 +89,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Has one node, whether it leads or not, write down its state as it is now.
+     * Makes one node take a snapshot now.
      *
      * @param timeout how long that may take
      * @return the index of the last log entry in it
@@ -169,8 +169,8 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Returns how old the last read may have been: it showed every write that was acknowledged so long before it began.
-     * Zero for a linearizable read; empty where the read failed, or was stale by an unknown time.
+     * Returns how old the last read may have been: it showed every write that was acknowledged that long before it
+     * began. Zero for a linearizable read; empty where the read failed, or was stale by an unknown time.
      */
     public Optional<Duration> age() {
         return reads.age();

@@ -19,7 +19,7 @@ public abstract sealed class KvException extends RuntimeException {
         };
     }
 
-    /** A write that may have been executed, or may yet be, once. Reading tells, if nobody else writes the key. */
+    /** A write that may have been executed, or may yet be, once. Reading tells, if no other client writes the key. */
     public static final class Unknown extends KvException {
         private static final long serialVersionUID = 1L;
 

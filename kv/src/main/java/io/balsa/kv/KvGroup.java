@@ -25,7 +25,7 @@ import io.balsa.raft.spi.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes who belongs to a cluster that runs, and who leads it, by way of any of its nodes. Each answer describes the
+ * Changes the members and the leader of a running cluster, through any of its nodes. Each answer describes the
  * group as a JSON object, see {@code BALSA.MEMBER} in the package's description. Every call may throw
  * {@link KvException}: {@link KvException.Refused} when nothing was changed, {@link KvException.Unknown} when a change
  * goes on and may be asked for again.
@@ -58,7 +58,7 @@ public final class KvGroup {
         return new KvGroup(hostPorts.stream().map(HostPort::parse).toList(), timeout, credentials);
     }
 
-    /** Who belongs to the cluster, as its leader knows. */
+    /** Returns the members as the leader knows them. */
     public String members() {
         return ask(GroupWords.list(), false);
     }
@@ -74,7 +74,7 @@ public final class KvGroup {
     }
 
     /**
-     * Has another node lead.
+     * Transfers leadership.
      *
      * @param to empty for the one that has most of the log
      */

@@ -35,10 +35,10 @@ import io.balsa.raft.spi.RaftException;
 
 /**
  * One node of a replicated key/value store: a Raft member with its log on disk and its peers over UDP, and a RESP
- * server for clients over TCP. What clients may say is in the package's description. All methods may be called by any
+ * server for clients over TCP. docs/kv.md lists the commands. All methods may be called by any
  * thread.
  *
- * <p>What a client has to wait for longer goes on in a virtual thread, such as a command for another leader. All
+ * <p>Requests that wait, such as those forwarded to the leader, continue on virtual threads. All
  * virtual threads of a JVM share the processors, and one makes way for another only when it blocks: a service should
  * compute at length, or spin, on platform threads.
  */
@@ -48,8 +48,8 @@ public final class KvNode implements AutoCloseable {
      *
      * @param id                this node, one of {@code members}
      * @param members           all members and where their peers reach them, {@code host:port} of UDP; the next port is
-     *                          the node's as well. Once the directory names the members itself, these are only looked
-     *                          at first, and may be left out, all or some
+     *                          the node's as well. Once the directory names the members itself, these are optional
+     *                          hints
      * @param raftBind          where to listen for peers, if not at the address in {@code members}; a host alone goes
      *                          with the port there
      * @param respHost          where to listen for clients; a name or a numeric address of this machine
@@ -71,8 +71,8 @@ public final class KvNode implements AutoCloseable {
      *                          members; until then the node neither votes nor counts
      * @param clusterId         of the cluster, as {@code status} shows it; if absent, what the directory says, or else
      *                          what follows from {@code clusterName} and {@code members}
-     * @param durability        when a write counts, equal on all members; if absent, what the directory says, and
-     *                          {@link Durability#FORCED} for a new one
+     * @param durability        when a write is acknowledged, equal on all members; if absent, what the directory says,
+     *                          and {@link Durability#FORCED} for a new one
      * @param unsafeRecovery    see {@link RaftConfig#unsafeRecovery()}
      * @param joining           an empty directory is that of a node which joins a cluster that runs, see
      *                          {@link KvGroup#joining}
@@ -315,8 +315,8 @@ public final class KvNode implements AutoCloseable {
     }
 
     /**
-     * Has another node lead if this one does, cuts the clients off, then stops: what was answered is on disk, whenever
-     * it counted. Where no other node can lead it stops all the same, and at once.
+     * Hands over leadership, disconnects the clients and stops, with every acknowledged write on disk. Where no other
+     * node can lead it stops all the same, and at once.
      */
     @Override
     public void close() {

@@ -55,7 +55,7 @@ final class StartNotices {
             });
             case EMPTIED -> lines.add("directory " + dir + " was emptied to be rebuilt: "
                 + (identity.standing() == Storage.Standing.REBUILDING ? "term and vote are kept" : "its votes are lost")
-                + (Files.exists(dir.resolve("damaged")) ? ", what else it held is in " + dir.resolve("damaged") : ""));
+                + (Files.exists(dir.resolve("damaged")) ? ", its other files are in " + dir.resolve("damaged") : ""));
         }
     }
 

@@ -212,7 +212,7 @@ final class ColdReader implements AutoCloseable {
 
     private LogCorruptException damaged(String what) {
         return new LogCorruptException("entry " + index + " in " + view.file() + " at " + payload + ": " + what
-            + "; stop this node and start it with --rebuild");
+            + "; stop this node and start it with BalsaNode.rebuild(true)");
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Says what lies in a node's directory, record by record, sound or not. Takes no lock and changes nothing, so it may be
+ * Lists the records in a node's directory, damaged ones included. Takes no lock and changes nothing, so it may be
  * used beside a running node; of a log that is being written it sees a moment.
  */
 @NullMarked

@@ -24,16 +24,16 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a node's log amounts to. Reading it takes no lock and changes nothing, so it may be done beside a running node;
+ * Summarises a node's log. Reading it takes no lock and changes nothing, so it may be done beside a running node;
  * of a log that is being written it sees a moment.
  *
  * @param firstIndex       of the first entry that is still needed
  * @param lastIndex        of the last entry, {@code firstIndex - 1} when there is none
  * @param terms            how many entries each term has
- * @param recordsByKind    how many records of each kind lie in the segments, whether they still count or not
- * @param bytes            the length of all segments, with what is allocated ahead in them, and with what was given
- *                         back within the oldest one: that takes no space on the disk, though its bytes are counted
- * @param reclaimableBytes of these, what the next start gives back: segments that hold nothing that is needed, and
+ * @param recordsByKind    how many records of each kind are in the segments, whether they still count or not
+ * @param bytes            the length of all segments, with what is allocated ahead in them, and with the hole in the
+ *                         oldest one, which takes no disk space
+ * @param reclaimableBytes of these, what the next start frees: segments that hold nothing that is needed, and
  *                         unused ends
  * @param segments         oldest first
  */
@@ -144,7 +144,7 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
         lines.add("segments: " + segments.size());
         oldest().ifPresent(segment -> lines.add("oldest: " + text(segment)));
         newest().ifPresent(segment -> lines.add("newest: " + text(segment)));
-        lines.add("length of all files: " + bytes + " bytes (what was given back within them takes no space), "
+        lines.add("length of all files: " + bytes + " bytes (holes in them take no space), "
             + "reclaimable: " + reclaimableBytes);
         recordsByKind.forEach((kind, count) -> lines.add("records of kind " + kind + ": " + count));
         return lines;

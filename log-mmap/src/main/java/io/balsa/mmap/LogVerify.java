@@ -66,6 +66,7 @@ public final class LogVerify {
         return firstIndex - 1 <= newest ? List.of()
             : List.of("the log in " + SegmentFiles.logDirectory(dir) + " begins with entry " + firstIndex
                 + ", but the newest whole snapshot ends with entry " + newest
-                + ": what is between them is lost; start this node with --rebuild, so that its peers give it back");
+                + ": what is between them is lost; start this node with BalsaNode.rebuild(true), so that its peers "
+                + "restore it");
     }
 }

@@ -9,9 +9,8 @@ import io.balsa.raft.spi.Membership.Member;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Says in one line who belongs to a group: {@code level 2: 1 voter 10.0.0.1:9000 store 5704e, 4 learner ...}. Whoever
- * votes is a {@code voter}; in a change under way, who did before it is a {@code former voter}, and who will is a
- * {@code future voter}.
+ * Formats a membership as one line: {@code level 2: 1 voter 10.0.0.1:9000 store 5704e, 4 learner ...}. During a change,
+ * a member may be a {@code former voter} or a {@code future voter}.
  */
 @NullMarked
 public final class MembershipText {

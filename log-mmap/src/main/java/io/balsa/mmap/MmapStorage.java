@@ -128,7 +128,7 @@ public final class MmapStorage implements Storage {
         }
     }
 
-    /** Whose directory this is, without opening it; empty where its vote file is missing or cannot say it any more. */
+    /** Returns the identity of a directory without opening it; empty if the vote file is missing or damaged. */
     public static Optional<Identity> identityOf(Path dir) {
         try {
             return isFormatted(dir)
@@ -149,7 +149,7 @@ public final class MmapStorage implements Storage {
      * @param clusterId the group that the node belongs to
      * @param nodeId    the node
      * @return the standing
-     * @throws RaftException when somebody has the directory open, or it belongs to another group or node, or to none
+     * @throws RaftException when the directory is in use, or it belongs to another group or node, or to none
      */
     public static Standing prepareRebuild(Path dir, long clusterId, int nodeId) {
         return prepareRebuild(dir, clusterId, nodeId, RealDisk.REAL);
@@ -172,7 +172,7 @@ public final class MmapStorage implements Storage {
     /**
      * As above.
      *
-     * @param durability when the group's entries count, where the directory does not say so any more
+     * @param durability the group's mode, in case the directory has lost it
      */
     public static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Durability durability) {
         return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, RealDisk.REAL);
@@ -186,8 +186,7 @@ public final class MmapStorage implements Storage {
      * Locks the directory, looks through the snapshots, reads and verifies the log, forces it, and starts the log's
      * threads. A snapshot that was damaged is kept aside as {@code *.damaged}.
      *
-     * @throws RaftException       when a JVM flag is missing, the directory is not formatted, or somebody else has it
-     *                             open
+     * @throws RaftException       when a JVM flag is missing, the directory is not formatted, or it is in use
      * @throws LogCorruptException when durable data is damaged
      * @throws StorageException    when the disk fails or has no space for a segment
      */
@@ -203,7 +202,7 @@ public final class MmapStorage implements Storage {
                 throw new RaftException("directory " + dir + " holds no server; format it for a new one");
             }
             throw new LogCorruptException(VoteFile.path(dir) + " is missing: this server's term and vote are lost; "
-                + "start it with --rebuild, so that its peers make it a voter again");
+                + "start it with BalsaNode.rebuild(true), so that its peers make it a voter again");
         }
         final Disk disk = new WatchedDisk(dir, real);
         DirectoryLock lock = null;

@@ -44,8 +44,8 @@ final class Recovery {
     private static final System.Logger LOGGER = GuardedLogger.of(Recovery.class);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int RECORDS_PER_LOOK = 1 << 12;
-    private static final String REBUILD = "; start this node with --rebuild, so that its peers give it back what is "
-        + "lost";
+    private static final String REBUILD = "; start this node with BalsaNode.rebuild(true), so that its peers restore "
+        + "what is lost";
 
     /**
      * A segment that was read: where its records begin in the chain and end in the file.

@@ -205,7 +205,7 @@ final class SegmentPreparer implements Runnable {
             return true;
         } catch (IOException | RuntimeException | Error e) {
             if (!removalFailed) {
-                warn("space of the log that is not needed any more cannot be given back; it will be tried again", e);
+                warn("the space of compacted entries cannot be freed; it will be tried again", e);
             }
             removalFailed = true;
             return false;

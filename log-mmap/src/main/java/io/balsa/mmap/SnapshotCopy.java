@@ -44,7 +44,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         members = new TreeSet<>(members);
     }
 
-    /** Of a group whose log says nothing of its members. */
+    /** Describes a snapshot of level 1, which has no membership. */
     public SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members, Snapshot snapshot) {
         this(file, clusterId, members, snapshot, Optional.empty());
     }
@@ -77,7 +77,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
      * Writes a snapshot and makes it durable, save for its name. It equals what a node took only if all that is given
      * does: compare {@link #snapshot()}.
      *
-     * @param file  is made anew, and is to be the caller's own; where this throws, what was written is left there
+     * @param file  is created or overwritten; where this throws, what was written is left there
      * @param about its index, term and hash of the state are written; the rest follows from {@code state}
      */
     public static SnapshotCopy write(Path file, long clusterId, SortedSet<Integer> members, Snapshot about,
@@ -87,7 +87,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
             new TreeSet<>(members)), state);
     }
 
-    /** As the other one, of a group whose log says who belongs to it. */
+    /** Writes a snapshot with the membership from the log. */
     public static SnapshotCopy write(Path file, long clusterId, Membership.Entry members, Snapshot about,
                                      StateMachine.View state)
         throws IOException {
@@ -105,7 +105,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
     }
 
     /**
-     * Gives a file that {@link #write} made its name, for good. It may keep the one it had as well, for the caller to
+     * Durably gives a file from {@link #write} its final name. It may keep the one it had as well, for the caller to
      * delete.
      *
      * @throws FileAlreadyExistsException when another one has it, which stays as it is
@@ -142,7 +142,8 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         try {
             disk.delete(target);
         } catch (IOException e) {
-            final IOException there = new IOException(target + " is there and whole, but not for sure: " + why, why);
+            final IOException there = new IOException(target + " is complete, but its name may not be durable: "
+                + why, why);
             there.addSuppressed(e);
             throw there;
         }

@@ -18,7 +18,7 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Says which snapshots lie in a node's directory, by their headers and footers. Takes no lock and changes nothing, so
+ * Lists the snapshots in a node's directory, by their headers and footers. Takes no lock and changes nothing, so
  * it may be used beside a running node.
  */
 @NullMarked
@@ -37,13 +37,13 @@ public final class SnapshotList {
      * @param index   the last entry whose effect it holds
      * @param term    that entry's term
      * @param members ids of all that belonged to the group
-     * @param chunks  in how many checksummed parts its state lies
+     * @param chunks  the number of checksummed parts
      * @param membership what the group's log said of them, see {@link MembershipText}; empty where it said nothing
      */
     public record Whole(Path file, long bytes, long index, long term, SortedSet<Integer> members, long chunks,
                         Optional<Membership.Entry> membership)
         implements Item {
-        /** Of a group whose log says nothing of its members. */
+        /** Describes a snapshot of level 1, which has no membership. */
         public Whole(Path file, long bytes, long index, long term, SortedSet<Integer> members, long chunks) {
             this(file, bytes, index, term, members, chunks, Optional.empty());
         }
@@ -65,7 +65,7 @@ public final class SnapshotList {
     }
 
     /**
-     * All that lies there.
+     * Lists all snapshot files.
      *
      * @param dir a node's directory
      * @return oldest first: what is finished, then what was kept aside, then what is not finished
@@ -92,7 +92,7 @@ public final class SnapshotList {
     }
 
     static String saidOfSetAside(Path file) {
-        return file + " was found damaged at an earlier start; delete it when nobody needs it any more";
+        return file + " was found damaged at an earlier start; delete it after inspection";
     }
 
     static RaftException unreadable(Path directory, IOException e) {

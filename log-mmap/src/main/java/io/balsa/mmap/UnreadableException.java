@@ -14,7 +14,7 @@ final class UnreadableException extends RaftException {
 
     UnreadableException(Path file, int position, IOException why) {
         super(file + " cannot be read at " + position + ": " + why + "; check the disk, and start this node with "
-            + "--rebuild if it stays so, so that its peers give it back what is lost", why);
+            + "BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost", why);
         this.position = position;
         this.why = why.toString();
     }

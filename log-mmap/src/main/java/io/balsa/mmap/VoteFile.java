@@ -142,11 +142,11 @@ final class VoteFile implements VoteStore, AutoCloseable {
         final Path file = path(dir);
         if (!Files.exists(file)) {
             throw new LogCorruptException(file + " is missing: this server's term and vote are lost; start it "
-                + "with --rebuild, so that its peers make it a voter again");
+                + "with BalsaNode.rebuild(true), so that its peers make it a voter again");
         }
         return readSlots(dir, disk).newest().orElseThrow(() -> new LogCorruptException(file + ": both slots fail their "
-            + "checksum, so this server's term and vote are lost; start it with --rebuild, so that its peers make it a "
-            + "voter again"));
+            + "checksum, so this server's term and vote are lost; start it with BalsaNode.rebuild(true), so that its "
+            + "peers make it a voter again"));
     }
 
     /** Both slots of a file that is there; changes nothing. */

@@ -43,7 +43,7 @@ class LostEndTest {
     private void assertLost() {
         final LogCorruptException refused =
             assertThrows(LogCorruptException.class, () -> MmapStorage.open(killed, Directories.SMALL).close());
-        assertTrue(refused.getMessage().contains("--rebuild"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("BalsaNode.rebuild(true)"), refused.getMessage());
         assertFalse(refused.getMessage().contains("\n"), "one line");
         assertEquals(List.of(refused.getMessage()), LogVerify.verify(killed));
         assertEquals(Optional.of(Standing.REBUILDING), MmapStorage.rebuildIfDamaged(killed,

@@ -127,7 +127,7 @@ class MemoryQuorumStorageTest {
         try {
             assertEquals(Standing.REBUILDING, standing(of));
         } catch (LogCorruptException refused) {
-            assertTrue(refused.getMessage().contains("--rebuild"), refused.getMessage());
+            assertTrue(refused.getMessage().contains("BalsaNode.rebuild(true)"), refused.getMessage());
         }
     }
 

@@ -73,7 +73,7 @@ class MmapStorageTest {
         assertFalse(MmapStorage.isEmpty(dir));
         final LogCorruptException refused = assertThrows(LogCorruptException.class,
             () -> MmapStorage.open(dir, Directories.SMALL).close());
-        assertTrue(refused.getMessage().contains("term and vote are lost; start it with --rebuild"),
+        assertTrue(refused.getMessage().contains("term and vote are lost; start it with BalsaNode.rebuild(true)"),
             refused.getMessage());
         assertEquals(1, LogVerify.verify(dir).size());
     }

@@ -5,6 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.LogCorruptException;
@@ -14,13 +22,6 @@ import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.testkit.Faults;
 import io.balsa.raft.testkit.Schedule;
 import io.balsa.raft.testkit.SimNetwork;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ class OlderDirectoryTest {
         useIt();
         Directories.delete(dir.resolve("log"));
         Files.move(older.resolve("log"), dir.resolve("log"));
-        assertRefused("ends at record", "--rebuild");
+        assertRefused("ends at record", "BalsaNode.rebuild(true)");
         assertEquals(Standing.REBUILDING, MmapStorage.prepareRebuild(dir, MEMBER.clusterId(), MEMBER.nodeId()));
     }
 
@@ -78,7 +79,7 @@ class OlderDirectoryTest {
     void anOlderVoteFileUnderTheLogOfTodayIsRefusedAndItsVotesAreLost() throws IOException {
         useIt();
         Files.copy(VoteFile.path(older), VoteFile.path(dir), StandardCopyOption.REPLACE_EXISTING);
-        assertRefused(VoteFile.path(dir) + " is older than the log", "--rebuild");
+        assertRefused(VoteFile.path(dir) + " is older than the log", "BalsaNode.rebuild(true)");
         assertEquals(Standing.VOTE_LOST, MmapStorage.prepareRebuild(dir, MEMBER.clusterId(), MEMBER.nodeId()),
             "although both of its slots are sound");
         Directories.use(dir, storage -> {

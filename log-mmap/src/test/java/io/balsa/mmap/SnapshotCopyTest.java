@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.mmap.disk.Disk;
-import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
+import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +40,7 @@ class SnapshotCopyTest {
     void whatIsPublishedIsTheSame() throws IOException {
         assertEquals(copy.snapshot(), copy.publish(target).snapshot());
         assertEquals(copy.snapshot(), SnapshotCopy.of(target).snapshot());
-        try (var state = SnapshotCopy.of(target).open()) {
+        try (InputStream state = SnapshotCopy.of(target).open()) {
             assertArrayEquals(Snapshots.state(7), state.readAllBytes());
         }
     }
@@ -73,7 +75,7 @@ class SnapshotCopyTest {
             }
         };
         final IOException failed = assertThrows(IOException.class, () -> copy.publish(target, disk));
-        assertTrue(failed.getMessage().startsWith(target + " is there and whole, but not for sure"),
+        assertTrue(failed.getMessage().startsWith(target + " is complete, but its name may not be durable"),
             failed.getMessage());
         assertTrue(Files.exists(target));
     }

@@ -112,7 +112,7 @@ class SnapshotDamageTest {
         }, what);
         assertArrayEquals(Arrays.copyOf(state, handedOver.size()), handedOver.toByteArray(), what);
         assertTrue(noticed.getMessage().contains(file.toString()), noticed.getMessage());
-        assertTrue(noticed.getMessage().contains("--rebuild"), noticed.getMessage());
+        assertTrue(noticed.getMessage().contains("BalsaNode.rebuild(true)"), noticed.getMessage());
         assertFalse(noticed.getMessage().contains("\n"), "one line");
         assertEquals(List.of(noticed.getMessage()), SnapshotVerify.verify(dir), what);
         return noticed;

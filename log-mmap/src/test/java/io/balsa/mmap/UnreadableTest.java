@@ -51,7 +51,7 @@ class UnreadableTest {
 
     private static void assertTells(String line, Path file) {
         assertTrue(line.contains(file + " cannot be read at "), line);
-        assertTrue(line.contains("Input/output error") && line.contains("--rebuild"), line);
+        assertTrue(line.contains("Input/output error") && line.contains("BalsaNode.rebuild(true)"), line);
         assertFalse(line.contains("\n"), line);
     }
 

@@ -2,7 +2,7 @@ package io.balsa.mapreduce;
 
 import java.util.Arrays;
 
-/** Bytes that grow. */
+/** A growable array of bytes. */
 public final class ByteBuilder {
     private byte[] array;
     private int length;

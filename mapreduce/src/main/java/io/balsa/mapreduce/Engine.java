@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Something else that runs the same jobs and leaves the same outputs, byte for byte. Found by
+ * Runs jobs on another system, with the same outputs byte for byte. Found by
  * {@link java.util.ServiceLoader}, so that nothing needs to know which there are; {@code mr run --engine} chooses one
  * by its name.
  */

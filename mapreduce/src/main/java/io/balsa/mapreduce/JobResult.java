@@ -6,7 +6,7 @@ import java.util.List;
 import io.balsa.mapreduce.task.SkippedRecord;
 
 /**
- * What a job came to.
+ * Holds the result of a job.
  *
  * @param outputs    the published files, {@code mr-out-0} first, then named ones
  * @param recordsIn  records that mappers were given

@@ -10,7 +10,7 @@ public interface TaskContext {
     /** Adds to a counter of the job. Names that begin with {@code mr.} are the engine's. */
     void count(String name, long amount);
 
-    /** Says that the task is alive although it reads and emits nothing; else it is given up after the job's timeout. */
+    /** Reports progress without reading or emitting, which restarts the task's timeout. */
     void progress();
 
     /**

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Where one node listens and is found, whom it speaks to and where its buffers go. Every bound is checked here; what
+ * Holds the addresses of a node and its peers, and the place of its buffers. Every bound is checked here; what
  * only the machine can tell (port in use, memory, socket buffers) is checked by {@link AeronTransport#open}.
  *
  * @param clusterId     tells the buffers of different clusters on one host apart
@@ -136,7 +136,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
 
     private static void requireReachable(Endpoint advertised) {
         requireTwoPorts("advertised", advertised);
-        require(!advertised.isWildcard(), "advertised: nobody can find a node at " + advertised
+        require(!advertised.isWildcard(), "advertised: peers cannot reach a node at " + advertised
             + ", give an address of this host");
     }
 

@@ -78,7 +78,7 @@ public final class AeronTransport implements Transport {
         bound = AddressLookup.ask(config.bind(), names)
             .orElseThrow(() -> new TransportException(
                 "cannot listen on UDP " + config.bind() + ": the name is unknown here; give a numeric "
-                    + "address of this host, or --bind 0.0.0.0 for all of it"));
+                    + "address of this host, or set AeronConfig.bind to 0.0.0.0"));
         final Map<Integer, InetSocketAddress> known = new HashMap<>();
         config.peers()
             .forEach((id, endpoint) -> AddressLookup.ask(endpoint, names).ifPresent(address -> known.put(id, address)));
@@ -260,7 +260,7 @@ public final class AeronTransport implements Transport {
         return true;
     }
 
-    /** Gives the peer's buffers back. Until it is located again, it is not connected. */
+    /** Releases the peer's buffers. Until it is located again, it is not connected. */
     @Override
     public void forget(int peer) {
         final Peer former = peers.remove(peer);
@@ -276,7 +276,7 @@ public final class AeronTransport implements Transport {
         return bell;
     }
 
-    /** Quiet and quick: frames still on their way may be lost. The driver's directory is removed. */
+    /** Closes at once; frames on their way may be lost. The driver's directory is removed. */
     @Override
     public void close() {
         if (!closed) {
@@ -392,7 +392,7 @@ public final class AeronTransport implements Transport {
         try {
             new UnsafeBuffer(new byte[Long.BYTES]).putLong(0, 1);
         } catch (LinkageError e) {
-            throw new TransportException("this JVM does not let Aeron at its memory; start it with "
+            throw new TransportException("Aeron needs access to JVM internals; start java with "
                 + "--add-opens java.base/jdk.internal.misc=ALL-UNNAMED", e);
         }
     }
@@ -418,9 +418,9 @@ public final class AeronTransport implements Transport {
      * @param sent             frames accepted for sending
      * @param received         frames delivered
      * @param backPressured    frames refused because the peer's window was full
-     * @param notConnected     frames refused because nobody listened, or no publication was there
+     * @param notConnected     frames refused because the peer was not connected, or no publication was there
      * @param adminAction      frames refused because the log was being rotated, even after retries
-     * @param reopened         publications made again after Aeron had given them up
+     * @param reopened         publications reopened after Aeron closed them
      * @param errors           what Aeron reported
      * @param lastError        the last of those, or the fatal one
      */

@@ -51,6 +51,6 @@ final class Gates {
         return Optional.of("UDP " + new Endpoint(bound.getAddress().getHostAddress(), bound.getPort())
             + " listens beyond loopback and demands no cluster key: every host that reaches it is trusted. "
             + (context.isPresent() ? "Remove 'none' from the key once all processes send with the key"
-                : "Give all processes a cluster key (--cluster-key-file); see SECURITY.md"));
+                : "Give all processes a cluster key; see SECURITY.md"));
     }
 }

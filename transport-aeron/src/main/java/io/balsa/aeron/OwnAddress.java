@@ -31,7 +31,7 @@ final class OwnAddress {
             .map(peer -> "listening for peers on " + text(bound)
                 + (bind.isNumeric() ? "" : ", which is what " + bind.host() + " means on this machine")
                 + ": a peer at " + text(peer) + " cannot reach that. Give an address that the peers reach, or "
-                + "--bind 0.0.0.0 for all of this host");
+                + "set AeronConfig.bind to 0.0.0.0");
     }
 
     /**

@@ -39,7 +39,7 @@ final class RemovedFolders {
     }
 
     private void makeAgain(Path path) {
-        final String removed = "somebody removed the network buffers of this node in " + path;
+        final String removed = "another process removed the network buffers of this node in " + path;
         try {
             for (final String folder : BufferDirectory.LOG_FOLDERS) {
                 Files.createDirectories(path.resolve(folder));

@@ -17,7 +17,7 @@ public interface RequestHandler {
      */
     void onRequest(byte[] request, Reply reply);
 
-    /** The way back to whoever asked. */
+    /** Sends the answer to one request. */
     @FunctionalInterface
     interface Reply {
         /**

@@ -30,12 +30,12 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Questions and answers between processes over Aeron UDP: for what is neither hot nor part of Raft, such as workers
- * that ask a service. Each link has an address, a media driver and one platform thread of its own; it may ask any other
- * link, and answers if it was given a handler.
+ * Carries requests and answers over Aeron UDP outside Raft, such as those between workers and a service. Each link has
+ * an address, a media driver and one platform thread of its own; it may ask any other link, and answers if it was given
+ * a handler.
  *
  * <p>A question may be lost, and so may its answer; then the asker's time runs out, and it may ask again: handlers must
- * bear the same question twice. Questions of one link to another keep their order while the connection lasts.
+ * tolerate duplicates. Questions of one link to another keep their order while the connection lasts.
  * A link without a {@link ClusterKey} trusts every host that reaches its port.
  */
 @NullMarked
@@ -158,7 +158,7 @@ public final class RequestLink implements AutoCloseable {
     /**
      * Asks another link. The bytes must not change before the answer. Any thread.
      *
-     * @return may be cancelled by whoever waits no more; completes on the link's thread, so what depends on it must be
+     * @return a future that the caller may cancel; completes on the link's thread, so what depends on it must be
      *         short: with the answer, or exceptionally with a {@link TimeoutException}, after which the question may
      *         still be answered over there, or with a {@link TransportException} when this link is closed
      * @throws IllegalArgumentException when it is longer than {@link #MAX_MESSAGE}

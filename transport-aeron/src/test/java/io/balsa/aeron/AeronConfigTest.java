@@ -46,7 +46,7 @@ class AeronConfigTest {
         assertEquals(Optional.of(SECOND), builder.bind(everywhere).build().advertised());
         final Endpoint name = Endpoint.parse("node-1.test:9010");
         assertEquals(Optional.of(name), builder.advertised(name).build().toBuilder().build().advertised());
-        assertRefused("advertised: nobody can find a node at 0.0.0.0:9010",
+        assertRefused("advertised: peers cannot reach a node at 0.0.0.0:9010",
             () -> builder.bind(SECOND).advertised(everywhere).build());
         assertRefused("advertised: 127.0.0.1:65535 leaves no next",
             () -> builder.advertised(Endpoint.parse("127.0.0.1:65535")).build());

@@ -228,7 +228,7 @@ class GatesTest {
     @Test
     void aPortBeyondLoopbackWarnsUnlessItDemandsAKey() {
         final InetSocketAddress anywhere = new InetSocketAddress(9000);
-        assertTrue(gates(Optional.empty()).exposure(anywhere).orElseThrow().contains("--cluster-key-file"));
+        assertTrue(gates(Optional.empty()).exposure(anywhere).orElseThrow().contains("SECURITY.md"));
         assertTrue(gates(Optional.of(OLD + ",none")).exposure(anywhere).orElseThrow().contains("Remove 'none'"));
         assertEquals(Optional.empty(), gates(Optional.of(OLD)).exposure(anywhere));
         assertEquals(Optional.empty(), gates(Optional.empty()).exposure(GatePair.PORT));

@@ -339,7 +339,7 @@ class LifecycleTest {
             WithoutFlag.class.getName(), directory.toString()).redirectErrorStream(true).start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
-        assertEquals("this JVM does not let Aeron at its memory; start it with --add-opens "
+        assertEquals("Aeron needs access to JVM internals; start java with --add-opens "
             + "java.base/jdk.internal.misc=ALL-UNNAMED", output.strip());
     }
 

@@ -26,11 +26,11 @@ class OwnAddressTest {
     @DisplayName("a name that means this host alone is told with the address bound, a peer elsewhere and the way out")
     void aNameThatMeansThisHostAloneIsTold() {
         assertEquals(Optional.of("listening for peers on 127.0.1.1:9000, which is what alpha means on this machine: a "
-            + "peer at 10.0.0.2:9000 cannot reach that. Give an address that the peers reach, or --bind 0.0.0.0 for "
-            + "all of this host"), warning("alpha", "127.0.1.1", "127.0.0.1", "10.0.0.2"));
+            + "peer at 10.0.0.2:9000 cannot reach that. Give an address that the peers reach, or set AeronConfig.bind "
+            + "to 0.0.0.0"), warning("alpha", "127.0.1.1", "127.0.0.1", "10.0.0.2"));
         assertEquals(
             Optional.of("listening for peers on 127.0.0.1:9000: a peer at 10.0.0.2:9000 cannot reach that. Give "
-                + "an address that the peers reach, or --bind 0.0.0.0 for all of this host"),
+                + "an address that the peers reach, or set AeronConfig.bind to 0.0.0.0"),
             warning("127.0.0.1", "127.0.0.1", "10.0.0.2"));
         final String otherVersion = warning("alpha", "::1", "127.0.0.1").orElseThrow();
         assertTrue(otherVersion.startsWith("listening for peers on [::1]:9000, which is what alpha"), otherVersion);

@@ -69,8 +69,7 @@ public final class BalsaNode {
      *
      * @param id      this member, one of {@code members}
      * @param members all members and where their peers reach them, {@code host:port} of UDP; each takes the next port
-     *                as well. Once the member's log names them itself, these are only looked at first, and may be left
-     *                out, all or some
+     *                as well. Once the member's log names them itself, these are optional hints
      * @param dir     the member's own directory
      * @throws IllegalArgumentException when an address cannot be read
      */
@@ -123,10 +122,10 @@ public final class BalsaNode {
     }
 
     /**
-     * Says whether an empty directory is that of a server which is new to a group that runs, and has never been a
-     * member under this id. It is sent the log and votes once the group has made it a voter: see
-     * {@link io.balsa.raft.RaftNode#change}, to be asked of the leader. Name the group and its durability as well, and
-     * as {@code members} some of the present ones and this server.
+     * Says whether an empty directory belongs to a server that joins a running group under a new id. It is sent the log
+     * and votes once the group has made it a voter: see {@link io.balsa.raft.RaftNode#change}, to be asked of the
+     * leader. Name the group and its durability as well, and as {@code members} some of the present ones and this
+     * server.
      */
     public BalsaNode joining(boolean joining) {
         this.joining = joining;
@@ -144,7 +143,7 @@ public final class BalsaNode {
     }
 
     /**
-     * Says when an entry counts, equally on all members. By default it is as the directory was formatted, and
+     * Says when an entry is acknowledged, equally on all members. By default it is as the directory was formatted, and
      * {@link Durability#FORCED} for a new directory.
      */
     public BalsaNode durability(Durability durability) {

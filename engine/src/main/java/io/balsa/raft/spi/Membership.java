@@ -11,8 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The members of a group, as an entry of the log or the header of a snapshot says them: always all of them, never a
- * difference. Little endian:
+ * Lists all members of a group, as a log entry or a snapshot header stores them. Little endian:
  *
  * <pre>
  *  | version 1 | level 1 | count 2 | members, by id |
@@ -26,11 +25,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param members 63 at most
  */
 public record Membership(int level, List<Member> members) {
-    /** What this program knows. */
+    /** The highest level that this version supports. */
     public static final int NEWEST_LEVEL = 2;
-    /** As many as a group may have, those included that do not vote. */
+    /** The largest group, learners included. */
     public static final int MOST_MEMBERS = 63;
-    /** In place of a member's store: not known yet, so any is taken for it. */
+    /** Matches any store, for a member whose store is still unknown. */
     public static final long ANY_STORE = 0;
 
     private static final int VERSION = 1;
@@ -54,10 +53,10 @@ public record Membership(int level, List<Member> members) {
      * One server.
      *
      * @param id       0 to 65535
-     * @param votes    whether it is one of those whose majority decides
+     * @param votes    whether it is a voter
      * @param voted    whether it was one before the change under way; a majority of those must agree as well, until the
      *                 change is complete
-     * @param willVote whether it is one of those that the group is on its way to, while it waits for newcomers
+     * @param willVote whether it will vote once the newcomers have caught up
      * @param store    the {@link Storage.Identity#storeId} of its directory, or {@link #ANY_STORE}
      * @param address  where its peers find it, as their {@link Transport} understands it; empty where they know anyway
      */
@@ -89,7 +88,7 @@ public record Membership(int level, List<Member> members) {
     }
 
     /**
-     * The members, and where that is said.
+     * A membership and its place in the log.
      *
      * @param index of the entry of the log; 0 for those that the group was founded with
      */
@@ -141,7 +140,7 @@ public record Membership(int level, List<Member> members) {
     /**
      * Reads what {@link #encode} has written.
      *
-     * @throws RaftException when a newer program wrote it, or nobody did
+     * @throws RaftException when a newer program wrote it, or it is damaged
      */
     public static Membership decode(DirectBuffer bytes, int offset, int length) {
         final int version = length < HEADER ? 0 : bytes.getByte(offset);

@@ -3,8 +3,8 @@ package io.balsa.raft.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something a person has to act on. The message is one line: what happened, where, and what to do about it, fit to be
- * shown without the stack trace.
+ * Reports a failure that needs an operator. The message is one line: what happened, where, and what to do about it, fit
+ * to be shown without the stack trace.
  */
 public class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -4,7 +4,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * The durable log of one node: entries {@code firstIndex..lastIndex}, without gaps. It begins at index 1, until entries
- * that a snapshot stands for are dropped from its front.
+ * that a snapshot covers are dropped from its front.
  *
  * <p>Appends and truncations take effect in memory at once and reach the disk later, in order, on the log's own thread.
  * No entry counts before {@link #pollPersisted} says so; when it does, {@link Durability} tells. All methods belong to
@@ -16,7 +16,7 @@ public interface RaftLog extends AutoCloseable {
     /** A command for the state machine. */
     byte COMMAND = 1;
     /**
-     * Says who belongs to the group from here on, see {@link Membership}. Only a log whose {@link Storage#newestLevel}
+     * Names the members from here on, see {@link Membership}. Only a log whose {@link Storage#newestLevel}
      * says so is given one.
      */
     byte CONFIGURATION = 2;
@@ -31,9 +31,9 @@ public interface RaftLog extends AutoCloseable {
     enum Room {
         /** Yes. */
         YES,
-        /** The disk is behind: the memory for unwritten entries is used up. It passes. */
+        /** The disk is behind: the memory for unwritten entries is used up. This is temporary. */
         BUSY,
-        /** The disk is full. It passes when somebody makes space. */
+        /** The disk is full. The log resumes when there is space. */
         DISK_FULL
     }
 
@@ -88,8 +88,8 @@ public interface RaftLog extends AutoCloseable {
     void truncateFrom(long index);
 
     /**
-     * Entries up to {@code index} are no longer needed: a durable snapshot stands for them. They go when the disk gets
-     * round to it, oldest first and as far as it suits the files, after the fact that they may be missing is durable.
+     * Entries up to {@code index} are no longer needed: a durable snapshot covers them. They are deleted later, oldest
+     * first, once the record of the compaction is durable.
      *
      * @param index     at most the last durable one
      * @param keepBytes of the newest of these entries, as many as fit here are kept for peers that lag behind
@@ -98,9 +98,9 @@ public interface RaftLog extends AutoCloseable {
     boolean compact(long index, long keepBytes);
 
     /**
-     * Drops all entries: a durable snapshot stands for everything up to {@code index}, and what this log holds is not
-     * what leads there. At once for readers, and durably before any later append is reported durable. The next entry
-     * is {@code index + 1}.
+     * Drops all entries: a durable snapshot covers everything up to {@code index}, and this log conflicts with it or
+     * ends before it. At once for readers, and durably before any later append is reported durable. The next entry is
+     * {@code index + 1}.
      *
      * @param term of the entry {@code index}
      */
@@ -117,7 +117,7 @@ public interface RaftLog extends AutoCloseable {
     long read(long firstIndex, long lastIndex, EntryConsumer consumer);
 
     /**
-     * Reports what came to count since the last call: the entry {@code (index, term)} and all before it. At most one
+     * Reports what may newly be acknowledged: the entry {@code (index, term)} and all before it. At most one
      * report per call, the newest. Entries recovered at open count and are not reported.
      *
      * <p>Under {@link Durability#FORCED} that is what is durable. Nothing is reported while a truncation or a reset is
@@ -134,16 +134,15 @@ public interface RaftLog extends AutoCloseable {
     int pollPersisted(PersistedConsumer consumer);
 
     /**
-     * Up to which entry this very log is forced, whether or not it counts before that: all of it would survive a crash
-     * now. Entries recovered at open are.
+     * Returns the last forced index, in either durability mode. Entries recovered at open are forced.
      */
     long forcedIndex();
 
     /**
-     * Names what to run whenever {@link #pollPersisted} may have something new to tell, a failure too. It is short, and
+     * Sets a callback for when {@link #pollPersisted} may have news, including a failure. It is short, and
      * run on a thread of the log.
      *
-     * @return false where this log does not do so: then it is asked again and again
+     * @return false if this log has no callback and must be polled
      */
     default boolean onProgress(Runnable wake) {
         return false;
@@ -171,7 +170,7 @@ public interface RaftLog extends AutoCloseable {
         boolean onEntry(long index, long term, byte kind, DirectBuffer buffer, int offset, int length);
     }
 
-    /** Told that the entry {@code (index, term)} and all before it count. */
+    /** Learns that the entry {@code (index, term)} and all before it may be acknowledged. */
     @FunctionalInterface
     interface PersistedConsumer {
         void onPersisted(long index, long term);

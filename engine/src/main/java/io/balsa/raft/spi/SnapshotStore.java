@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The snapshots of one node: what its state machine was after some entry, so that the log before it may go (§7). The
+ * Stores the snapshots of one node, which allow the log to be compacted (§7). The
  * newest two are kept, whole and durable; a snapshot that is being written or received is not one of them yet.
  *
  * <p>Every method may wait for a disk, so none is called on the loop thread once the node runs, except {@link #open}:
@@ -19,7 +19,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public interface SnapshotStore {
     /**
-     * One snapshot. Two that are equal in all of this hold the same bytes, whoever took them.
+     * One snapshot. Two that are equal in all of this hold the same bytes, on every member.
      *
      * @param index       the last entry whose effect it holds
      * @param term        that entry's term
@@ -36,10 +36,10 @@ public interface SnapshotStore {
     /**
      * Writes a snapshot and forces it in steps, at a pace that leaves the disk to the log. When this returns it is
      * durable, whole, the newest one, and older ones than the last two are gone. Where a newer one was received
-     * meanwhile, that one stays and this one is dropped. One of the same entry, which the disk may not give any more,
+     * meanwhile, that one stays and this one is dropped. One of the same entry, which may be unreadable,
      * is replaced.
      *
-     * @param members who belonged to the group
+     * @param members the ids of the members
      * @param view    the state after entry {@code index}; an unchecked exception it throws comes through, and nothing
      *                has changed
      * @return what was written
@@ -48,7 +48,7 @@ public interface SnapshotStore {
     Snapshot save(long index, long term, long stateHash, SortedSet<Integer> members, StateMachine.View view);
 
     /**
-     * As the other one, in a group whose log says who belongs to it. Of a storage of {@link Storage#newestLevel} 2.
+     * Saves a snapshot with the membership from the log. Needs {@link Storage#newestLevel} 2.
      *
      * @param members as of entry {@code index}
      */
@@ -83,7 +83,7 @@ public interface SnapshotStore {
     void read(Snapshot snapshot, long from, MutableDirectBuffer target, int offset, int length);
 
     /**
-     * Begins to receive a snapshot, or goes on with it if this very one was begun before and not discarded. Whatever
+     * Begins to receive a snapshot, or goes on with it if this one was begun before and not discarded. Whatever
      * else was begun is discarded.
      *
      * @throws StorageException when the disk failed or has no room

@@ -9,10 +9,10 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is replicated. In one process life commands are applied in log order, each at most once; those that a snapshot
- * stands for, at start or when one comes in from another node, are not applied at all: {@link #restore} brings their
- * effect. It must be deterministic: state and result may depend on the commands applied so far and on nothing else,
- * neither clock nor random numbers nor the iteration order of a hash table.
+ * Applies the replicated commands. Within one process, commands are applied in log order, each at most once; those that
+ * a snapshot covers, at start or when one comes in from another node, are not applied at all: {@link #restore} brings
+ * their effect. It must be deterministic: state and result may depend on the commands applied so far and on nothing
+ * else, neither clock nor random numbers nor the iteration order of a hash table.
  *
  * <p>The node calls it from one thread at a time, though not always from the same one, and what one call wrote the
  * next one sees: it needs no lock of its own, and must keep nothing in thread locals. A call may take its time. The
@@ -44,7 +44,7 @@ public interface StateMachine<R extends @Nullable Object> {
     /**
      * A digest of the whole state: equal for equal states, in every process and on every machine, and different, as
      * far as 64 bits go, for different ones. The members compare theirs now and then, at the same index, and one that
-     * differs from a majority stops, so that what a machine took from elsewhere than the log is found out. Asked
+     * differs from a majority stops, which exposes nondeterminism. Asked
      * between two commands, as if it were one of them; it must be cheap, so keep it up to date with the state.
      * {@link StateHash} computes such digests.
      *
@@ -55,7 +55,7 @@ public interface StateMachine<R extends @Nullable Object> {
     }
 
     /**
-     * The state as it is now, to be written by another thread while commands go on being applied to the machine. Asked
+     * Returns a view of the present state, which another thread writes while later commands are applied. Asked
      * between two commands, as if it were one of them, and hence to be answered in constant time: by a persistent
      * collection, or by copying what later commands change. Whatever decides replies belongs to it, such as a table of
      * what clients have executed.
@@ -72,7 +72,7 @@ public interface StateMachine<R extends @Nullable Object> {
      * it were a command; it may take its time.
      *
      * @param state what {@link View#writeTo} wrote, to its end; closed by the caller
-     * @throws IOException or anything else stops this node: half a state serves nobody
+     * @throws IOException or anything else stops this node, since its state may be incomplete
      */
     default void restore(InputStream state) throws IOException {
         throw new UnsupportedOperationException("this state machine takes no snapshots, so it cannot restore one");

@@ -2,14 +2,14 @@ package io.balsa.raft.spi;
 
 import java.util.Set;
 
-/** Everything durable of one node, opened and locked as one directory. */
+/** Holds all durable state of one node, as one locked directory. */
 public interface Storage extends AutoCloseable {
-    /** What a directory remembers of what its server promised to the group. */
+    /** Says which of its server's votes and acknowledged entries a directory still holds. */
     enum Standing {
-        /** All of it: its server votes, and what it holds counts. */
+        /** All of them: its server votes, and what it holds counts. */
         VOTER,
         /**
-         * Nothing it could know of: formatted without a bootstrap, so that a server of this name may have voted before.
+         * Unknown: the directory was formatted without a bootstrap, and a server with this id may have voted before.
          * Its server follows, neither votes nor counts, and stays so.
          */
         FOLLOWER,
@@ -25,23 +25,23 @@ public interface Storage extends AutoCloseable {
          */
         VOTE_LOST,
         /**
-         * Nothing, and there was nothing: formatted for a server that joins a group which runs. It votes once the group
-         * names this very directory as a voter's.
+         * None yet: the directory was formatted for a server that joins a running group. It votes once the group
+         * names this directory as a voter's.
          */
         JOINING
     }
 
     /**
-     * Who this directory belongs to.
+     * Identifies the owner of a directory.
      *
      * @param clusterId equal on all members, in every frame
      * @param nodeId    this member
      * @param storeId   random, drawn when the directory was formatted: a wiped directory has another one
      * @param standing  as of when the directory was opened; {@link VoteStore#promote} may have raised it since
-     * @param durability when an entry counts; equal on all members
+     * @param durability when an entry is acknowledged; equal on all members
      */
     record Identity(long clusterId, int nodeId, long storeId, Standing standing, Durability durability) {
-        /** Of a group whose entries count once they are forced. */
+        /** Creates an identity with {@link Durability#FORCED}. */
         public Identity(long clusterId, int nodeId, long storeId, Standing standing) {
             this(clusterId, nodeId, storeId, standing, Durability.FORCED);
         }
@@ -102,7 +102,7 @@ public interface Storage extends AutoCloseable {
     default void requireFounders(Set<Integer> ids) {
     }
 
-    /** Closes the log and gives the directory free. */
+    /** Closes the log and unlocks the directory. */
     @Override
     void close();
 }

@@ -25,7 +25,7 @@ public interface Transport extends AutoCloseable {
     int ACCEPTED = 1;
     /** {@link #offer}: the peer takes less than we offer; nothing was sent, try in a later cycle. */
     int BACK_PRESSURED = -1;
-    /** {@link #offer}: nobody listens over there now; nothing was sent. */
+    /** {@link #offer}: the peer is not connected; nothing was sent. */
     int NOT_CONNECTED = -2;
 
     /** The largest frame in bytes that {@link #offer} takes on this stream: constant, and at least 4 KiB. */
@@ -55,7 +55,7 @@ public interface Transport extends AutoCloseable {
      * become durable.
      *
      * @return how much was done; 0 means idle
-     * @throws TransportException when the transport has failed for good
+     * @throws TransportException when the transport has failed permanently
      */
     int doWork();
 
@@ -70,19 +70,19 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Where the others find this member, itself among them, as this transport was told when it was made: the form that
-     * {@link #locate} takes. Empty where nobody needs to be told.
+     * Returns the configured address of a member, which may be this node, in the form that {@link #locate} takes. Empty
+     * if the transport needs no addresses.
      */
     default String addressOf(int member) {
         return "";
     }
 
     /**
-     * From now on this member is a peer, and is to be found there. May be called again for one that is a peer already,
+     * Adds a peer at this address. May be called again for one that is a peer already,
      * with another address or the same.
      *
      * @param address as {@link #addressOf} of that member says it
-     * @return false where this transport takes no new peers, and knows where those are that it has
+     * @return false if this transport's peers and addresses are fixed
      * @throws IllegalArgumentException when it is no address
      */
     default boolean locate(int peer, String address) {
@@ -94,13 +94,13 @@ public interface Transport extends AutoCloseable {
         return true;
     }
 
-    /** This member is no peer any more: nothing is offered to it from now on. */
+    /** Removes a peer; no more frames are offered to it. */
     default void forget(int peer) {
     }
 
     /**
-     * What lets the loop thread sleep until a frame comes; the same one in each call. Empty for a transport that does
-     * not notice frames by itself: it is asked again and again, up to fifty thousand times a second.
+     * Returns the bell on which the loop sleeps until a frame arrives, always the same one. Empty for a transport that
+     * does not notice frames by itself: it is polled, up to fifty thousand times a second.
      */
     default Optional<Bell> bell() {
         return Optional.empty();
@@ -112,8 +112,8 @@ public interface Transport extends AutoCloseable {
     /** Ends the sleep of the loop thread when there is something for it to do. */
     interface Bell {
         /**
-         * Waits until something may have come for this transport, somebody has rung, or the time is over. Returns at
-         * once when somebody has rung since the last call, or when {@link #doWork} has something left to do. Loop
+         * Waits until something may have come for this transport, the bell rings, or the time runs out. Returns at
+         * once when the bell has rung since the last call, or when {@link #doWork} has something left to do. Loop
          * thread only.
          */
         void await(long timeoutNs);

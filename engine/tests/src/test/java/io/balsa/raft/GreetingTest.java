@@ -108,10 +108,10 @@ class GreetingTest {
         final RaftAgent<Long> inMemory = agent(2, Durability.MEMORY_QUORUM);
         run(forced, inMemory);
         assertEquals(0, forced.status().term() + inMemory.status().term(), "no vote was asked for");
-        assertEquals("entries count at another time with node 2 than here, where it is FORCED: nothing is heard from "
-            + "there; all members must be formatted alike", forced.status().quorumTrouble().orElseThrow());
-        assertEquals("entries count at another time with node 1 than here, where it is MEMORY_QUORUM: nothing is heard "
-            + "from there; all members must be formatted alike", inMemory.status().quorumTrouble().orElseThrow());
+        assertEquals("the durability is different at node 2 than here, where it is FORCED: its messages are dropped; "
+            + "give all members the same durability", forced.status().quorumTrouble().orElseThrow());
+        assertEquals("the durability is different at node 1 than here, where it is MEMORY_QUORUM: its messages are "
+            + "dropped; give all members the same durability", inMemory.status().quorumTrouble().orElseThrow());
         assertEquals(Durability.MEMORY_QUORUM, inMemory.status().durability());
     }
 

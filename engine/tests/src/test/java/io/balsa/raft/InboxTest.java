@@ -150,7 +150,7 @@ class InboxTest {
             agent.doWork(nowNs);
         }
         final String trouble = agent.status().quorumTrouble().orElseThrow();
-        assertTrue(trouble.startsWith("node 9 takes this node for a member of its group, but is none"), trouble);
+        assertTrue(trouble.startsWith("node 9 takes this node for a member of its group, but is not"), trouble);
         agent.doWork(nowNs + 60 * intervalNs);
         assertEquals(Optional.empty(), agent.status().quorumTrouble());
     }

@@ -219,7 +219,7 @@ class MemoryQuorumTest {
             for (final int server : all()) {
                 assertEquals(Role.FOLLOWER, status(server).role());
                 assertFalse(status(server).voter());
-                assertTrue(status(server).quorumTrouble().orElseThrow().contains("--unsafe-recover"));
+                assertTrue(status(server).quorumTrouble().orElseThrow().contains("RaftConfig.unsafeRecovery"));
                 assertFalse(status(server).quorumTrouble().orElseThrow().contains("\n"));
             }
         });

@@ -143,7 +143,7 @@ class SnapshotsTest {
         assertTrue(refusal(group, 1).contains("no room"));
         commits(group, node, 20);
         assertTrue(node.status().snapshots().failure().orElseThrow().contains("no room"));
-        assertTrue(node.snapshotTrouble().startsWith("no snapshot was taken, the log grows on: "));
+        assertTrue(node.snapshotTrouble().startsWith("no snapshot was taken, the log keeps growing: "));
         assertEquals(1, group.log(1).firstIndex());
         ledger(1).thrownByView = null;
         commits(group, node, 10);
@@ -176,7 +176,7 @@ class SnapshotsTest {
         assertTrue(group.failureOf(1).startsWith("the state could not be written"), group.failureOf(1));
         ledger(2).thrownByFreeze = new IllegalStateException("cannot");
         refusal(group, 2);
-        assertTrue(group.failureOf(2).startsWith("the state machine threw when it was to show its state"),
+        assertTrue(group.failureOf(2).startsWith("the state machine threw in freeze"),
             group.failureOf(2));
     }
 
@@ -332,7 +332,7 @@ class SnapshotsTest {
         final RaftException refused = assertThrows(RaftException.class, () -> new RaftAgent<>(
             RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14, 16), storage,
             new Loopback(1, 4 << 10).port(1), new Ledger(0), Runnable::run, new SplittableRandom(1), 0));
-        assertTrue(refused.getMessage().startsWith("the log begins with entry 10, but the newest snapshot"),
+        assertTrue(refused.getMessage().startsWith("the log begins with entry 10, but the newest intact"),
             refused.getMessage());
     }
 }

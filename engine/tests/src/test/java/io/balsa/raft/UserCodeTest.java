@@ -239,7 +239,7 @@ class UserCodeTest {
         final String why = failure();
         assertTrue(why.startsWith("the state machine threw at entry 2 of term 1 (" + thrown.getClass().getName()), why);
         assertTrue(why.endsWith((thrown instanceof OutOfMemoryError ? "give it more heap (-Xmx)"
-            : "mend the state machine") + " and start it again"), why);
+            : "fix the state machine") + " and start it again"), why);
         assertFalse(why.contains("\n"), why);
         node.close();
     }
@@ -474,7 +474,7 @@ class UserCodeTest {
         machine.inApply = calls;
         assertInstanceOf(Outcome.Committed.class, propose());
         assertEquals(3, refused.size());
-        assertTrue(refused.getFirst().startsWith("propose was called by the state machine or a completion of this very "
+        assertTrue(refused.getFirst().startsWith("propose was called by the state machine or a completion of this "
             + "node, and would wait for itself: use proposeAsync"), refused.getFirst());
         machine.inApply = () -> {};
         node.offerRead(new InRead(calls));

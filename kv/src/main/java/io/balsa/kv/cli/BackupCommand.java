@@ -36,9 +36,9 @@ final class BackupCommand implements Runnable {
     }
 
     @Command(name = "save", modelTransformer = ClientOptions.ForSnapshots.class,
-        description = "Has a node of a running cluster take a snapshot and saves it, verified and durable, to FILE, "
-            + "which must not exist. All that was acknowledged before the command began is in it. Prints what it is; "
-            + "where it fails, there is no FILE, unless the message says that there is.")
+        description = "Takes a snapshot at a node of a running cluster and saves it, verified and durable, to FILE, "
+            + "which must not exist. All that was acknowledged before the command began is in it. Prints a summary. A "
+            + "failure leaves no FILE, unless the message says so.")
     static final class Save implements Callable<Integer> {
         private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
@@ -81,7 +81,7 @@ final class BackupCommand implements Runnable {
 
     @Command(name = "verify",
         description = "Reads a backup to its end and checks all of it. Prints what is wrong and ends with status 1, or "
-            + "prints ok and what it is.")
+            + "prints ok and a summary.")
     static final class Verify implements Callable<Integer> {
         @Parameters(paramLabel = "FILE")
         private Path file;
@@ -102,9 +102,9 @@ final class BackupCommand implements Runnable {
         description = "Makes the directories of all nodes of a new cluster on this host (--nodes, --port and "
             + "--raft-port as for 'cluster'), or that of one node (--id and --members). For a cluster on several "
             + "hosts, run it on the first without --founding, and on the others with the number that it printed there, "
-            + "with the same file, members and name, before any node is started. A node of a cluster that has been "
-            + "started must never be made so: 'node --rebuild' brings it back. Start the nodes with 'node', without "
-            + "--bootstrap, or with 'cluster'.")
+            + "with the same file, members and name, before any node is started. Never restore a node into a cluster "
+            + "that has been started: use 'node --rebuild'. Start the nodes with 'node', without --bootstrap, or with "
+            + "'cluster'.")
     static final class Restore implements Callable<Integer> {
         @Parameters(paramLabel = "FILE")
         private Path file;
@@ -125,7 +125,7 @@ final class BackupCommand implements Runnable {
         private Map<Integer, String> members;
 
         @Option(names = "--founding", paramLabel = "HEX", converter = Hexadecimal.class,
-            description = "what making the first node of this new cluster has printed (default: this is the first)")
+            description = "the number that the restore of the first node printed (default: this is the first)")
         private Long founding;
 
         @Option(names = "--nodes", defaultValue = "3", paramLabel = "N",

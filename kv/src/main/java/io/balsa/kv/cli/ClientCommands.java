@@ -35,7 +35,7 @@ final class ClientCommands {
     @Command(name = "get", description = "Prints the value of a key, as it is, and a newline.")
     static int get(@Mixin ClientOptions options, @Mixin ReadOptions reads,
                    @Option(names = "--raw",
-                       description = "print no newline: the very bytes, for a file or a pipe") boolean raw,
+                       description = "print no newline: the exact bytes, for a file or a pipe") boolean raw,
                    @Parameters(paramLabel = "KEY") String key) {
         try (KvClient client = reads.connect(options)) {
             final Optional<byte[]> value = client.get(Arguments.key(key));
@@ -115,8 +115,8 @@ final class ClientCommands {
                     @Option(names = "--limit", paramLabel = "N", defaultValue = "" + Long.MAX_VALUE,
                         description = "print at most N keys (default: all)") long limit,
                     @Option(names = "--json",
-                        description = "print {\"key\":...,\"value\":...} for each; bytes that are no UTF-8 text stand "
-                            + "in keyBase64 or valueBase64 instead") boolean json,
+                        description = "print {\"key\":...,\"value\":...} for each; bytes that are not UTF-8 go into "
+                            + "keyBase64 or valueBase64 instead") boolean json,
                     @Parameters(paramLabel = "PREFIX", defaultValue = "",
                         description = "default: every key") String prefix) {
         if (limit < 0) {

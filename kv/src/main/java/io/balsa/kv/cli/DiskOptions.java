@@ -12,8 +12,8 @@ final class DiskOptions {
     private static final long MIB = 1 << 20;
 
     @Option(names = "--snapshot-every", paramLabel = "SIZE", converter = AmountConverters.Size.class,
-        description = "write the state down when so many bytes were applied since the last time, and let the log "
-            + "before it go; 0: only when asked to (default: 256MiB)")
+        description = "take a snapshot and compact the log after this many bytes of entries; 0: only on request "
+            + "(default: 256MiB)")
     private Long snapshotEvery;
 
     @Option(names = "--keep-log", paramLabel = "SIZE", converter = AmountConverters.Size.class,
@@ -26,7 +26,7 @@ final class DiskOptions {
     private Long logSegment;
 
     @Option(names = "--disk-stall-timeout", paramLabel = "TIME",
-        description = "a leader whose own disk made nothing durable for so long steps down (default: 5s)")
+        description = "a leader whose own disk made nothing durable for this long steps down (default: 5s)")
     private Duration diskStallTimeout;
 
     DiskUse or(DiskUse defaults) {

@@ -17,9 +17,9 @@ final class DurabilityOptions {
     private static final String UNSAFE_RECOVER = "--unsafe-recover";
 
     @Option(names = "--durability", paramLabel = "MODE", converter = Name.class,
-        description = "when a write counts: forced (to the disks of a majority) or memory-quorum (in the memory of a "
-            + "majority, the force follows); the same on every node, chosen when its directory is made (default: "
-            + "forced)")
+        description = "when a write is acknowledged: forced (to the disks of a majority) or memory-quorum (in the "
+            + "memory of a majority, the force follows); the same on every node, chosen when its directory is made "
+            + "(default: forced)")
     private Durability durability;
 
     @Option(names = UNSAFE_RECOVER,

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Who leads a cluster. */
-@Command(name = "leader", description = "Has another node lead a cluster.", subcommands = LeaderCommand.Move.class)
+@Command(name = "leader", description = "Changes the leader of a cluster.", subcommands = LeaderCommand.Move.class)
 final class LeaderCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -25,7 +25,7 @@ final class LeaderCommand implements Runnable {
     }
 
     @Command(name = "move",
-        description = "Has another node lead, without the pause of an election, and prints which one does.")
+        description = "Transfers leadership without the pause of an election, and prints the new leader.")
     static final class Move implements Callable<Integer> {
         @Mixin
         private ClientOptions options;

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.balsa.kv.server.OptionNames;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.LogVerify;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Looks at a node's data without the node. Changes nothing. */
-@Command(name = "log", description = "Looks at a node's data without the node; changes nothing.",
+@Command(name = "log", description = "Inspects a node's directory; changes nothing.",
     subcommands = {LogCommand.Dump.class, LogCommand.Verify.class, LogCommand.Stats.class})
 final class LogCommand implements Runnable {
     @Spec
@@ -48,7 +49,7 @@ final class LogCommand implements Runnable {
         @Override
         public Integer call() {
             final List<String> findings = LogVerify.verify(dir);
-            findings.forEach(Results::line);
+            findings.stream().map(OptionNames::translate).forEach(Results::line);
             if (findings.isEmpty()) {
                 Results.line("ok");
             }

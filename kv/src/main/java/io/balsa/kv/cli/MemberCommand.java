@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
 
 /** Who belongs to a cluster that runs. Each command prints the members as they are when it ends. */
 @Command(name = "member",
-    description = "Shows or changes who belongs to a cluster that runs. A change goes on when its command ends too "
-        + "early, and may be asked for again.",
+    description = "Shows or changes the members of a running cluster. A change continues if its command times out, and "
+        + "is safe to repeat.",
     subcommands = {MemberCommand.ListAll.class, MemberCommand.Add.class, MemberCommand.Replace.class,
         MemberCommand.Remove.class, MemberCommand.Move.class, MemberCommand.Cancel.class, MemberCommand.Upgrade.class})
 final class MemberCommand implements Runnable {
@@ -129,7 +129,7 @@ final class MemberCommand implements Runnable {
     }
 
     @Command(name = "cancel", modelTransformer = ClientOptions.ForChanges.class,
-        description = "Ends the wait for servers that are joining: they do not, and whom they were to replace stays.")
+        description = "Abandons the nodes that are still joining, and keeps those that they were to replace.")
     static final class Cancel extends Changing {
         @Override
         Change change() {
@@ -138,8 +138,8 @@ final class MemberCommand implements Runnable {
     }
 
     @Command(name = "upgrade", modelTransformer = ClientOptions.ForChanges.class,
-        description = "Lets the cluster use what all its programs know; older programs are refused from then on. To be "
-            + "run once, after all nodes were started with a newer program.")
+        description = "Raises the cluster to the newest level; older versions are refused from then on. Run it once "
+            + "all nodes run the new version.")
     static final class Upgrade extends Changing {
         @Override
         Change change() {

@@ -1,15 +1,17 @@
 package io.balsa.kv.cli;
 
-/** What a person reads on stderr, one line each, while stdout carries results alone. */
+import io.balsa.kv.server.OptionNames;
+
+/** Writes messages to stderr, one line each; stdout carries only results. */
 final class Messages {
     private Messages() {
     }
 
     static void info(String message) {
-        System.err.println("balsa: " + message);
+        System.err.println("balsa: " + OptionNames.translate(message));
     }
 
     static void error(String message) {
-        System.err.println("balsa: " + message.lines().findFirst().orElse("no reason was given"));
+        info(message.lines().findFirst().orElse("no reason was given"));
     }
 }

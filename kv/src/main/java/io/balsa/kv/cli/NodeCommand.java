@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
 
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
@@ -19,6 +20,7 @@ import io.balsa.kv.KvGroup;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.OptionsBuilder;
+import io.balsa.kv.server.OptionNames;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
@@ -63,8 +65,7 @@ final class NodeCommand implements Callable<Integer> {
     private Map<Integer, String> members = Map.of();
 
     @Option(names = "--join", paramLabel = "HOST:PORT", split = ",",
-        description = "where clients reach a node of a cluster that runs, or several: an empty directory is made that "
-            + "of a new member, and the cluster is asked to take it. Needs --raft")
+        description = "client addresses of a running cluster, which this node joins if it has no data. Needs --raft")
     private List<String> join;
 
     @Option(names = "--raft", paramLabel = "HOST:PORT",
@@ -159,6 +160,7 @@ final class NodeCommand implements Callable<Integer> {
         if (printsConfig) {
             return printConfig();
         }
+        OptionNames.translateOutputOf(Logger.getLogger(""));
         final KvNode node = start();
         // Also runs on SIGTERM and Ctrl-C: the log gets its mark of a clean stop.
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-node"));

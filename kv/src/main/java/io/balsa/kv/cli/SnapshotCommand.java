@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
+import io.balsa.kv.server.OptionNames;
 import io.balsa.mmap.MembershipText;
 import io.balsa.mmap.SnapshotList;
 import io.balsa.mmap.SnapshotVerify;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The snapshots of nodes. */
-@Command(name = "snapshot", description = "Has nodes take snapshots, or looks at those in a node's data.",
+@Command(name = "snapshot", description = "Takes snapshots, or inspects those in a node's directory.",
     subcommands = {SnapshotCommand.Take.class, SnapshotCommand.ListAll.class, SnapshotCommand.Verify.class})
 final class SnapshotCommand implements Runnable {
     @Spec
@@ -34,7 +35,7 @@ final class SnapshotCommand implements Runnable {
     }
 
     @Command(name = "take", modelTransformer = ClientOptions.ForSnapshots.class,
-        description = "Has nodes write their state down now, one after the other, so that the log before it can go. "
+        description = "Takes a snapshot at each node in turn, so that its log can be compacted. "
             + "Prints a line for each: its address, the index of the last entry in the snapshot, and how long it took.")
     static final class Take implements Callable<Integer> {
         @Mixin
@@ -82,7 +83,7 @@ final class SnapshotCommand implements Runnable {
                     + whole.members().stream().map(String::valueOf).collect(Collectors.joining(",")) + " bytes "
                     + whole.bytes() + " " + whole.file()
                     + whole.membership().map(entry -> " (" + MembershipText.of(entry.membership()) + ")").orElse("");
-                case SnapshotList.Damaged damaged -> "damaged: " + damaged.problem();
+                case SnapshotList.Damaged damaged -> "damaged: " + OptionNames.translate(damaged.problem());
                 case SnapshotList.Unfinished unfinished -> "unfinished: " + unfinished.file() + ", "
                     + unfinished.bytes() + " bytes";
             };
@@ -99,7 +100,7 @@ final class SnapshotCommand implements Runnable {
         @Override
         public Integer call() {
             final List<String> findings = SnapshotVerify.verify(dir);
-            findings.forEach(Results::line);
+            findings.stream().map(OptionNames::translate).forEach(Results::line);
             if (findings.isEmpty()) {
                 Results.line("ok");
             }

@@ -13,7 +13,7 @@ final class TimingOptions {
     private Duration electionTimeout;
 
     @Option(names = "--heartbeat", paramLabel = "TIME",
-        description = "how often a leader with nothing to say is heard, at most a third of --election-timeout")
+        description = "how often an idle leader sends heartbeats, at most a third of --election-timeout")
     private Duration heartbeat;
 
     Duration electionTimeoutOr(Duration otherwise) {

@@ -76,7 +76,7 @@ public final class RequestParser {
                 atMost(1, name, words); // SCHEDULE is how it is done anyway
                 yield new Request.OfSnapshots.SaveInBackground();
             }
-            case "LASTSAVE" -> throw new Refusal("nobody notes the time of a snapshot; BALSA.STATUS has its index");
+            case "LASTSAVE" -> throw new Refusal("the time of a snapshot is not recorded; BALSA.STATUS has its index");
             case "READONLY", "READWRITE" -> {
                 exactly(0, name, words);
                 yield new Request.OfConnection.SwitchReads(name.equals("READONLY") ? Reading.ANYWHERE : Reading.LEADER);

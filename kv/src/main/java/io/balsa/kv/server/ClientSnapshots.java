@@ -50,12 +50,12 @@ final class ClientSnapshots {
             this.state = state;
         }
 
-        /** @return what follows, empty at the end */
+        /** Returns the next bytes, or none at the end. */
         byte[] next(int bytes) throws IOException {
             turn.lock();
             try {
                 if (closed) {
-                    throw new RaftException("the snapshot was given up after nothing of it was asked for "
+                    throw new RaftException("the snapshot was closed after the client was silent for "
                         + TimeUnit.NANOSECONDS.toSeconds(IDLE_NS) + " s; begin again");
                 }
                 final byte[] piece = state.readNBytes(bytes);

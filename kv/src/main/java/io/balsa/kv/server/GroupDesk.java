@@ -41,9 +41,9 @@ final class GroupDesk {
             case Request.OfGroup.Alter alter -> switch (replica.change(alter.change(), patience)) {
                 case ChangeOutcome.Done done -> described(replica.status());
                 case ChangeOutcome.NotLeader elsewhere -> notLeader();
-                case ChangeOutcome.Refused refused -> KvReply.Failure.error(refused.reason());
+                case ChangeOutcome.Refused refused -> KvReply.Failure.error(OptionNames.translate(refused.reason()));
                 case ChangeOutcome.Unknown unknown ->
-                    new KvReply.Failure(Code.UNKNOWN, "the change is not complete yet; ask for it again to wait on");
+                    new KvReply.Failure(Code.UNKNOWN, "the change is not complete yet; repeat it to keep waiting");
             };
             case Request.OfGroup.MoveLeader move -> moveLeader(move.to());
         };
@@ -59,12 +59,12 @@ final class GroupDesk {
         }
         if (before.members().membership().level() < Membership.NEWEST_LEVEL) {
             return KvReply.Failure.error("the group is at level " + before.members().membership().level()
-                + ", where nobody takes over when told to; upgrade it first, when all nodes run the newest program");
+                + ", which cannot transfer leadership; upgrade it first, when all nodes run the newest program");
         }
         final long deadlineNs = System.nanoTime() + patience.toNanos();
         final Optional<String> failure = replica.handOver(to, patience);
         if (failure.isPresent()) {
-            return KvReply.Failure.error("node " + before.nodeId() + " leads on: " + failure.get());
+            return KvReply.Failure.error("node " + before.nodeId() + " still leads: " + failure.get());
         }
         RaftStatus after = replica.status();
         while (after.leaderId() == Outcome.Rejected.NO_LEADER && System.nanoTime() - deadlineNs < 0

@@ -53,7 +53,7 @@ public interface Replica {
 
     /** As {@link RaftNode#handOver}; may wait as long. */
     default Optional<String> handOver(OptionalInt to, Duration timeout) {
-        throw new UnsupportedOperationException("nobody else can lead this replica's group");
+        throw new UnsupportedOperationException("no other node can lead this replica's group");
     }
 
     /** Tells which cluster key the node's transport uses, and what it has dropped. */

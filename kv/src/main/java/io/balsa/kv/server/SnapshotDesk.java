@@ -58,7 +58,7 @@ final class SnapshotDesk implements AutoCloseable {
             return KvReply.Failure.error(e.getCause().getMessage());
         } catch (RaftException e) {
             close();
-            return KvReply.Failure.error(e.getMessage());
+            return KvReply.Failure.error(OptionNames.translate(String.valueOf(e.getMessage())));
         } catch (IOException e) {
             close();
             return KvReply.Failure.error("the snapshot cannot be read: " + e + "; check this node's disk");
@@ -98,7 +98,7 @@ final class SnapshotDesk implements AutoCloseable {
         }
         if (status.appliedIndex() == 0) {
             return new KvReply.Failure(KvReply.Code.UNAVAILABLE, "node " + status.nodeId()
-                + " has applied no entry yet, so there is nothing to write down; ask another node, or later");
+                + " has applied no entry yet, so it cannot take a snapshot; ask another node, or later");
         }
         return inTurn(this::take);
     }

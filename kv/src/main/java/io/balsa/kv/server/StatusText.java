@@ -141,7 +141,7 @@ public final class StatusText {
 
     private static void textOrNull(StringBuilder json, String name, Optional<String> value) {
         if (value.isPresent()) {
-            text(json, name, value.get());
+            text(json, name, OptionNames.translate(value.get()));
         } else {
             literal(json, name, "null");
         }

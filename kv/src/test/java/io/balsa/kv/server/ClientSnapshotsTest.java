@@ -47,7 +47,7 @@ class ClientSnapshotsTest {
         snapshots.closeIdle();
         assertEquals(1, closed.get());
         final RaftException gone = assertThrows(RaftException.class, () -> silent.next(1));
-        assertTrue(gone.getMessage().contains("nothing of it was asked for 60 s"), gone.getMessage());
+        assertTrue(gone.getMessage().contains("the client was silent for 60 s"), gone.getMessage());
         assertArrayEquals(new byte[] {3}, asking.next(2));
         silent.close();
         assertEquals(1, closed.get(), "once is enough");
@@ -69,6 +69,11 @@ class ClientSnapshotsTest {
         final CountDownLatch reads = new CountDownLatch(1);
         final CountDownLatch goOn = new CountDownLatch(1);
         final ClientSnapshots.Fetch fetch = snapshots.fetch(() -> new InputStream() {
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                return read();
+            }
+
             @Override
             public int read() throws IOException {
                 reads.countDown();

@@ -109,7 +109,7 @@ public final class SnapshotDirectory {
         final String name = stem(summary.snapshot()) + SUFFIX;
         if (!FileNames.of(file).equals(name)) {
             throw new LogCorruptException("snapshot " + file + " holds what is named " + name
-                + "; give it back its name, or start this node with --rebuild to fetch its state from its peers");
+                + "; rename it back, or start this node with BalsaNode.rebuild(true) to fetch its state again");
         }
         return summary;
     }

@@ -114,7 +114,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         } catch (IOException e) { // perhaps for a moment only, so the file keeps its name
             throw new StorageException(
                 "snapshot " + file + " cannot be read: " + e + "; check the disk and its rights, and start "
-                    + "this node with --rebuild if it stays so, so that its peers give it back what is lost",
+                    + "this node with BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost",
                 e);
         }
     }

@@ -64,7 +64,7 @@ public final class SnapshotReader extends InputStream {
      * @throws RaftException       when it is of another version
      */
     public static SnapshotReader open(Path file, Disk disk) throws IOException {
-        return open(file, disk, "start this node with --rebuild to fetch its state from its peers");
+        return open(file, disk, "start this node with BalsaNode.rebuild(true) to fetch its state from its peers");
     }
 
     /**

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Gives a job up. */
-@Command(name = "cancel", description = "Gives a job up; its files are removed.")
+@Command(name = "cancel", description = "Cancels a job and removes its files.")
 final class CancelCommand implements Callable<Integer> {
     @Parameters(paramLabel = "JOB-ID", description = "as 'mr submit' printed it")
     private String job;

@@ -40,11 +40,12 @@ final class CoordinatorCommand implements Callable<Integer> {
         description = "make an empty directory a founding member; for the first start of all coordinators only")
     private boolean bootstrap;
 
-    @Option(names = "--lab", description = "end, and let workers end, when there was a job and all have ended")
+    @Option(names = "--lab", description = "exit with the workers once at least one job was submitted and all jobs "
+        + "have ended")
     private boolean lab;
 
     @Option(names = "--lease", defaultValue = "10s", paramLabel = "TIME",
-        description = "how long a worker is believed to be alive without a word (default: ${DEFAULT-VALUE})")
+        description = "how long a silent worker keeps its tasks (default: ${DEFAULT-VALUE})")
     private Duration lease;
 
     @Mixin

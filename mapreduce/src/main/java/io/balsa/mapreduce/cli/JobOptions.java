@@ -62,14 +62,14 @@ final class JobOptions {
     private boolean lab;
 
     @Option(names = "--skip", defaultValue = "0", paramLabel = "N",
-        description = "how many records each map may skip that the job cannot bear; they are told")
+        description = "how many records each map may skip when the mapper throws; each is reported")
     private int skip;
 
-    @Option(names = "--max-attempts", paramLabel = "N", description = "a task that fails so often ends the job")
+    @Option(names = "--max-attempts", paramLabel = "N", description = "a task that fails this often ends the job")
     private Integer maxAttempts;
 
     @Option(names = "--task-timeout", paramLabel = "TIME",
-        description = "a task that neither reads nor writes a record for so long has failed (default: 10m)")
+        description = "a task that neither reads nor writes a record for this long has failed (default: 10m)")
     private Duration taskTimeout;
 
     @Option(names = "--backups", description = "hand late tasks out a second time near the end of a phase")

@@ -108,7 +108,7 @@ final class ProcessRun implements AutoCloseable {
                     return;
                 }
                 Main.say("a worker has ended with status " + status
-                    + (start < RESTARTS ? "; another one takes its place" : "; it is given up"));
+                    + (start < RESTARTS ? "; another one takes its place" : "; it is not replaced again"));
             }
         } catch (IOException e) {
             Main.say("a worker cannot be started: " + e.getMessage());

@@ -75,7 +75,7 @@ final class RunCommand implements Callable<Integer> {
             return Ending.tell(processes ? ProcessRun.run(spec, slots, job.heap(), bar)
                 : LocalRun.run(spec, new Tasks(), slots, bar).status());
         } catch (InterruptedException e) {
-            Main.say("told to stop: the job is given up, and what it wrote is removed");
+            Main.say("told to stop: the job is cancelled, and what it wrote is removed");
             return ExitStatus.NEGATIVE;
         }
     }

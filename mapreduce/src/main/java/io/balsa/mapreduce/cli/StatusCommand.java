@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** How jobs are. */
-@Command(name = "status", description = "Shows how a job is, or all that the service remembers.")
+@Command(name = "status", description = "Shows the status of one job, or of all that the service remembers.")
 final class StatusCommand implements Callable<Integer> {
     @Parameters(paramLabel = "JOB-ID", arity = "0..1", description = "as 'mr submit' printed it (default: all)")
     private String job;
@@ -26,7 +26,7 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private ServiceOptions service;
 
-    @Option(names = "--json", description = "as JSON, see docs/MAPREDUCE-OPERATIONS.md")
+    @Option(names = "--json", description = "as JSON, see docs/mapreduce.md")
     private boolean json;
 
     @Option(names = "--keys",

@@ -30,11 +30,11 @@ final class WorkerCommand implements Callable<Integer> {
     private Integer slots;
 
     @Option(names = "--patience", defaultValue = "10m", paramLabel = "TIME",
-        description = "end when no coordinator has answered for so long (default: ${DEFAULT-VALUE})")
+        description = "end when no coordinator has answered for this long (default: ${DEFAULT-VALUE})")
     private Duration patience;
 
     @Option(names = "--until-stdin-ends",
-        description = "end when stdin does, and so with whoever started this worker and holds the other end")
+        description = "exit when stdin closes, so that the worker ends with its parent")
     private boolean untilStdinEnds;
 
     @Override
@@ -58,7 +58,7 @@ final class WorkerCommand implements Callable<Integer> {
             return ExitStatus.FAILED;
         }
         if (orphaned.get()) {
-            Main.say("whoever started this worker is gone, so it ends");
+            Main.say("the parent of this worker is gone, so the worker ends");
             return ExitStatus.UNAVAILABLE;
         }
         return ExitStatus.OK;

@@ -113,7 +113,7 @@ public final class Worker implements AutoCloseable {
             running.values().forEach(RunningTask::cancel);
             if (!slotsLeft.await(LAST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 GuardedLogger.of(Worker.class).log(System.Logger.Level.WARNING,
-                    "a task does not end though nobody wants it any more; this worker ends without it");
+                    "a cancelled task does not end; this worker ends without it");
             }
             LockSupport.unpark(renewer);
         }

@@ -138,7 +138,7 @@ final class RunCommandIT {
             mr.await(() -> Files.exists(dir.resolve("mark")), "no task has begun");
             mr.signal("TERM");
             assertEquals(143, mr.awaitEnd());
-            assertEquals("mr: told to stop: the job is given up, and what it wrote is removed\n", mr.err());
+            assertEquals("mr: told to stop: the job is cancelled, and what it wrote is removed\n", mr.err());
             assertFalse(mr.leftWorkers());
         }
         assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
@@ -154,7 +154,7 @@ final class RunCommandIT {
             final long goneNs = System.nanoTime();
             mr.await(() -> !mr.leftWorkers(), "workers have outlived the run");
             assertTrue(System.nanoTime() - goneNs < 8_000_000_000L, "sooner than they give a silent coordinator up");
-            assertTrue(mr.err().contains("mr: whoever started this worker is gone, so it ends\n"), mr::err);
+            assertTrue(mr.err().contains("mr: the parent of this worker is gone, so the worker ends\n"), mr::err);
         }
     }
 

@@ -20,7 +20,7 @@ public final class FreePorts {
     private FreePorts() {
     }
 
-    /** The first of {@code count} neighbouring ports that nobody has now, over UDP or TCP. */
+    /** Returns the first of {@code count} neighbouring ports that are free for UDP and TCP. */
     public static int neighbours(int count) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             final int first = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);

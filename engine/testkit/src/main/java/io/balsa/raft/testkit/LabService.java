@@ -21,9 +21,9 @@ public interface LabService<R> {
         Optional<byte[]> newest();
 
         /**
-         * Asks the server's Raft to write down what is applied by now, as the labs' {@code Snapshot(index)} does: from
-         * within the call that applies an entry, what is frozen is the state right after it, unless an earlier snapshot
-         * is still being written.
+         * Asks the server's Raft for a snapshot of what is applied by now, as the labs' {@code Snapshot(index)} does:
+         * from within the call that applies an entry, what is frozen is the state right after it, unless an earlier
+         * snapshot is still being written.
          *
          * @return completes when it is durable
          */

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * One log, in memory or on a simulated disk: the entries {@code 1..lastIndex}, of which the log itself holds those from
- * {@link #firstIndex()} on; a snapshot stands for the others, which are kept here for the checks alone.
+ * {@link #firstIndex()} on; a snapshot covers the others, which are kept here for the checks alone.
  */
 public final class LogImage {
     private LogEntry[] entries = new LogEntry[64];
@@ -57,12 +57,12 @@ public final class LogImage {
         firstIndex = 1;
     }
 
-    /** A snapshot stands for what is before this index. */
+    /** A snapshot covers what is before this index. */
     void compactTo(long first) {
         firstIndex = Math.max(firstIndex, first);
     }
 
-    /** A snapshot stands for everything up to {@code base}, and nothing follows it. */
+    /** A snapshot covers everything up to {@code base}, and nothing follows it. */
     void resetTo(LogEntry base) {
         size = (int) base.index();
         if (size > entries.length) {

@@ -8,7 +8,7 @@ import io.balsa.raft.testkit.checks.Violation;
 
 /**
  * Scripts that run side by side in virtual time, written as if each had a thread and a clock of its own. Exactly one
- * runs at any moment: whoever sleeps or waits hands the baton back to the main script, whose thread plays the
+ * runs at any moment: a script that sleeps or waits yields to the main script, whose thread plays the
  * {@link Schedule} meanwhile. So a run is as deterministic as the schedule, and scripts share state without locks.
  */
 public final class Scripts implements AutoCloseable {

@@ -462,7 +462,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     }
 
     /**
-     * Somebody copies a disk back from an older time, and starts the server, its links cut. It may find out, and stop.
+     * Replaces a server's disk by an older copy, and starts the server with its links cut. It may find out, and stop.
      */
     public void putBack(int server, SimDisk.Copy copy) {
         crash(server);
@@ -509,7 +509,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         }
     }
 
-    /** The network, for those who make calls of their own over it. */
+    /** Returns the network, for tests that send their own messages. */
     public LabNetwork network() {
         return network;
     }

@@ -58,7 +58,7 @@ public final class SimLog implements RaftLog {
             image.resetTo(base);
         }
 
-        /** The snapshot stands for what leads to the base, and for nothing else. */
+        /** The snapshot covers what leads to the base, and nothing else. */
         @Override
         public boolean keeps(LogEntry entry) {
             LogEntry own = base;

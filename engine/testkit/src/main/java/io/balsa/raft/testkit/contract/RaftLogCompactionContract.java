@@ -19,7 +19,7 @@ public abstract class RaftLogCompactionContract extends RaftLogFaultContract {
     private static final int PER_TERM = 500;
     private static final int MANY = 3_000;
 
-    /** A durable snapshot stands for everything up to this entry now. */
+    /** A durable snapshot covers everything up to this entry now. */
     protected abstract void snapshot(long index, long term) throws Exception;
 
     @Test

@@ -14,13 +14,13 @@ public final class KeyValue implements Model<String, KeyValue.Request, String> {
     }
 
     /** Answered with the value. */
-    public record Get(String key) implements Request { }
+    public record Get(String key) implements Request {}
 
     /** Replaces the value. */
-    public record Put(String key, String value) implements Request { }
+    public record Put(String key, String value) implements Request {}
 
     /** Adds to the end of the value. */
-    public record Append(String key, String value) implements Request { }
+    public record Append(String key, String value) implements Request {}
 
     public static Request get(String key) {
         return new Get(key);
@@ -53,7 +53,7 @@ public final class KeyValue implements Model<String, KeyValue.Request, String> {
         };
     }
 
-    /** A value that was put or appended is seen by the gets that contain it; until a put, after which nobody can. */
+    /** A value that was put or appended is seen by the gets that contain it, until the next put. */
     @Override
     public boolean mayNotice(Request open, Request other, Optional<String> output) {
         final boolean shown = other instanceof Get && output.isPresent();

@@ -22,7 +22,7 @@ public interface Model<S, I, O> {
      */
     Optional<S> step(S state, I input, O output);
 
-    /** Does one operation whose answer nobody saw; the state itself if the operation has no effect in it. */
+    /** Does one operation whose answer is unknown; the state itself if the operation has no effect in it. */
     S stepUnseen(S state, I input);
 
     /**

@@ -26,7 +26,7 @@ public record Operation<I, O>(int client, I input, O output, long called, long r
         }
     }
 
-    /** Nobody saw its answer. */
+    /** Its answer is unknown. */
     public boolean isOpen() {
         return returned == NEVER;
     }

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
- * Writes down what clients do, as it happens. Any thread may call it, and the order of the calls is the order of the
+ * Records what clients do, as it happens. Any thread may call it, and the order of the calls is the order of the
  * events. Call {@link #invoked} before a request leaves and {@link #returned} after its reply has come: what is
  * recorded is then never shorter than what happened, so that a correct service is never accused.
  */

@@ -1,0 +1,55 @@
+package io.balsa.kv.server;
+
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Rewrites messages of the engine, which name its API, for operators, who use the options of {@code balsa node}. */
+@NullMarked
+public final class OptionNames {
+    private OptionNames() {
+    }
+
+    /** Returns the message with options in the place of the API. */
+    public static String translate(String message) {
+        return message.replace("BalsaNode.rebuild(true)", "--rebuild")
+            .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
+            .replace("AeronConfig.bind", "--bind");
+    }
+
+    /** Translates all that the present handlers of this logger write. */
+    public static void translateOutputOf(Logger logger) {
+        for (final Handler handler : logger.getHandlers()) {
+            final Formatter original = handler.getFormatter();
+            if (original != null) {
+                handler.setFormatter(new Translating(original));
+            }
+        }
+    }
+
+    private static final class Translating extends Formatter {
+        private final Formatter original;
+
+        Translating(Formatter original) {
+            this.original = original;
+        }
+
+        @Override
+        public String format(LogRecord record) {
+            return translate(original.format(record));
+        }
+
+        @Override
+        public String getHead(Handler handler) {
+            return original.getHead(handler);
+        }
+
+        @Override
+        public String getTail(Handler handler) {
+            return original.getTail(handler);
+        }
+    }
+}
