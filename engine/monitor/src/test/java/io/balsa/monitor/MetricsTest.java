@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.StateMachine;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -55,6 +56,22 @@ class MetricsTest {
         @Override
         public void restore(InputStream state) throws IOException {
             assertEquals(1, state.read());
+        }
+    }
+
+    @Test
+    void theExampleOfTheManualLabelsItsMetrics() {
+        final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        final int port = 0;
+        try (Watched one = Watched.alone(dir, machine, true).ready()) {
+            final RaftNode<?> node = one.node();
+            Monitor monitor = Monitor.of(node).directory(dir).start(); // monitor.health() for probes of your own
+            MonitorServer http = MonitorServer.open(HttpSettings.onPort(port)).serve(monitor, Access.OPEN);
+            MicrometerMetrics metrics = new MicrometerMetrics(monitor, "group", "orders");
+            metrics.bindTo(registry);
+            try (monitor; http; metrics) {
+                assertEquals(1.0, series(registry.scrape()).get("raft_is_leader{group=\"orders\"}"));
+            }
         }
     }
 

@@ -1,0 +1,145 @@
+package io.balsa.manual;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.balsa.raft.testkit.SeeRaft;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Parses the commands on all pages with the parsers of the real programs. */
+final class CommandsTest {
+    private static final String POMS = Page.sources("pom.xml").stream().map(Page::read).collect(Collectors.joining());
+    private static final List<Path> CLASSES = Page.sources(".java");
+
+    @TempDir
+    private Path dir;
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.manual.Page#all")
+    void commandsParse(Page page) throws Exception {
+        final Process bash = new ProcessBuilder("bash", "-n", "-c", page.shell()).redirectErrorStream(true).start();
+        final String complaint = new String(bash.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, bash.waitFor(), complaint);
+        check(page.shell(), true);
+        page.inlineCode().stream().filter(code -> code.contains(" ")).forEach(code -> check(code, false));
+    }
+
+    @Test
+    void optionsThatTheTextMentionsExist() throws Exception {
+        final Set<String> options = Stream.concat(tree(balsa(List.of())), tree(mr()))
+            .flatMap(command -> command.getCommandSpec().optionsMap().keySet().stream()).collect(Collectors.toSet());
+        assertAll(Page.all().stream().map(page -> () -> assertEquals(List.of(),
+            page.inlineCode().stream().filter(code -> code.startsWith("--")).flatMap(code -> Stream.of(code.split(" ")))
+                .filter(word -> word.startsWith("--") && !options.contains(word)).toList(),
+            page.toString())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"balsa status --wrong", "balsa cluster", "kv/balsa status", "balsa member remove one",
+        "X='--dir d --wrong'\nmr coordinator \\\n $X", "true && runuser -- balsa wrong", "rig --systems wrong",
+        "see-raft 1 --wrong", "mvn -Pwrong verify", "mvn -pl wrong verify", "mvn verify -Dtest=WrongTest", "mvn wrong"})
+    void aMistakeIsFound(String script) {
+        assertThrows(AssertionError.class, () -> check(script, true));
+    }
+
+    /** Checks a script. A command within a sentence is not {@code whole}: it may leave out required arguments. */
+    private void check(String script, boolean whole) {
+        assertAll(Invocation.allIn(script).stream()
+            .map(command -> () -> assertDoesNotThrow(() -> parse(command, whole), command.toString())));
+    }
+
+    private void parse(Invocation command, boolean whole) throws Exception {
+        final List<String> arguments = command.arguments();
+        switch (command.program()) {
+            case "balsa" -> parseOptions(balsa(arguments), arguments, whole);
+            case "mr" -> parseOptions(mr(), arguments, whole);
+            case "rig" -> parseRig(arguments);
+            case "mvn" -> parseMaven(arguments.iterator());
+            case "see-raft" -> runSeeRaft(arguments);
+            default -> {
+                return;
+            }
+        }
+        assertTrue(!command.path().matches("\\w+/.*") || Files.isExecutable(Page.ROOT.resolve(command.path())));
+    }
+
+    private static void parseOptions(CommandLine parser, List<String> arguments, boolean whole) {
+        tree(parser).forEach(command -> command.getCommandSpec().parser().collectErrors(true));
+        assertEquals(List.of(), parser.parseArgs(arguments.toArray(String[]::new)).asCommandLineList().stream()
+            .flatMap(command -> command.getParseResult().errors().stream())
+            .filter(error -> whole || !(error instanceof CommandLine.MissingParameterException)).toList());
+    }
+
+    private static void parseRig(List<String> arguments) throws Exception {
+        if (!String.join(" ", arguments).matches("(growth \\S+|reads) \\d+")) { // the launcher handles these
+            method("benchmarks.rig.Plan", "parse", List.class).invoke(null, arguments);
+        }
+    }
+
+    private static void parseMaven(Iterator<String> words) {
+        while (words.hasNext()) {
+            final String word = words.next();
+            if (word.equals("-pl")) {
+                assertDeclared("module", words.next());
+            } else if (word.startsWith("-P")) {
+                assertDeclared("id", word.substring(2));
+            } else if (word.matches("-D(it\\.)?test=(?!none).*")) {
+                final String name = word.split("=", 2)[1].replace("*", ".*") + ".java";
+                assertTrue(CLASSES.stream().anyMatch(file -> file.getFileName().toString().matches(name)), word);
+            } else {
+                assertTrue(word.matches("-D.+|-q|-am|-T1|validate|test|package|verify|install|dependency:.+"), word);
+            }
+        }
+    }
+
+    private static void assertDeclared(String tag, String names) {
+        Stream.of(names.split(",")).forEach(name -> assertTrue(POMS.contains("<" + tag + ">" + name + "<"), name));
+    }
+
+    private void runSeeRaft(List<String> arguments) {
+        final List<String> words = new ArrayList<>(arguments);
+        words.replaceAll(word -> word.endsWith(".txt") ? Page.ROOT.resolve(word).toString() : word);
+        words.add(dir.resolve("page.html").toString());
+        assertEquals(0, SeeRaft.run(words, System.out, System.err));
+    }
+
+    private static CommandLine balsa(List<String> arguments) throws Exception {
+        return (CommandLine) method("kv.cli.Main", "commandLine", String[].class)
+            .invoke(null, (Object) arguments.toArray(String[]::new));
+    }
+
+    private static CommandLine mr() throws Exception {
+        return (CommandLine) method("mapreduce.cli.Main", "commandLine").invoke(null);
+    }
+
+    /** Reaches a parser by reflection, so that it can stay out of the public API. */
+    private static Method method(String type, String name, Class<?>... parameters) throws Exception {
+        final Method method = Class.forName("io.balsa." + type).getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return method;
+    }
+
+    private static Stream<CommandLine> tree(CommandLine command) {
+        return Stream.concat(Stream.of(command),
+            command.getSubcommands().values().stream().flatMap(CommandsTest::tree));
+    }
+}

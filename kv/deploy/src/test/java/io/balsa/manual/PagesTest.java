@@ -1,0 +1,76 @@
+package io.balsa.manual;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.balsa.kv.command.CommandSpec;
+import io.balsa.kv.command.CommandTable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks the links, Java blocks and lists of all pages against the checkout. */
+final class PagesTest {
+    private static final String PAGES = "io.balsa.manual.Page#all";
+    private static final String JAVA =
+        Page.sources(".java").stream().map(Page::read).map(PagesTest::unindented).collect(Collectors.joining("\n"));
+
+    @ParameterizedTest
+    @MethodSource(PAGES)
+    void linksAndAnchorsResolve(Page page) {
+        assertAll(page.links().stream().filter(link -> !link.contains("://")).map(link -> () -> {
+            final String[] parts = link.split("#", 2);
+            final Path target = parts[0].isEmpty() ? page.file() : page.file().resolveSibling(parts[0]);
+            assertTrue(Files.exists(target), link);
+            assertTrue(parts.length == 1 || Page.of(target).anchors().contains(parts[1]), link);
+        }));
+    }
+
+    @ParameterizedTest
+    @MethodSource(PAGES)
+    void javaBlocksAreExcerptsOfCompiledSources(Page page) {
+        assertEquals(List.of(), page.fenced(""), "name the language of each block");
+        assertEquals(List.of(),
+            page.fenced("java").stream().filter(block -> !JAVA.contains(unindented(block))).toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource(PAGES)
+    void namedTestsExist(Page page) {
+        assertEquals(List.of(), page.inlineCode().stream()
+            .filter(code -> code.matches("[A-Z]\\w*[a-z]\\w*(Test|IT)") && !JAVA.contains("class " + code + " "))
+            .toList());
+    }
+
+    @Test
+    void theReadmeLinksToEveryPage() {
+        final List<String> links = Page.of(Page.ROOT.resolve("README.md")).links();
+        assertEquals(List.of("README.md"),
+            Page.all().stream().map(Page::toString).filter(page -> !links.contains(page)).toList());
+    }
+
+    @Test
+    void pagesThatTheCodeNamesExist() {
+        assertEquals(List.of(), Pattern.compile("docs/[\\w-]+\\.md").matcher(JAVA).results().map(MatchResult::group)
+            .filter(page -> !Files.exists(Page.ROOT.resolve(page))).toList());
+    }
+
+    @Test
+    void everyCommandOnKeysIsListed() {
+        final String table = Page.of(Page.ROOT.resolve("docs/kv.md")).section("Commands").text();
+        assertEquals(List.of(), CommandTable.all().stream().map(CommandSpec::name)
+            .filter(name -> !table.contains(" " + name + " ")).toList());
+    }
+
+    private static String unindented(String code) {
+        return code.lines().map(String::strip).collect(Collectors.joining("\n"));
+    }
+}
