@@ -20,7 +20,7 @@ import io.balsa.kv.KvGroup;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.OptionsBuilder;
-import io.balsa.kv.server.OptionNames;
+import io.balsa.kv.resp.OptionNames;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;

@@ -93,7 +93,7 @@ final class NodeProcess {
     private void passOn(PrintStream messages) {
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                messages.println("node " + id + ": " + line);
+                messages.println("node " + id + ": " + line.replace("balsa: balsa-" + id + ": ", "balsa: "));
             }
         } catch (final IOException e) {
             throw new UncheckedIOException("output of node " + id, e);

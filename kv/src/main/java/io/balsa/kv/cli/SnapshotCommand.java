@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
-import io.balsa.kv.server.OptionNames;
+import io.balsa.kv.resp.OptionNames;
 import io.balsa.mmap.MembershipText;
 import io.balsa.mmap.SnapshotList;
 import io.balsa.mmap.SnapshotVerify;

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.OptionNames;
 import io.balsa.kv.resp.Request;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;

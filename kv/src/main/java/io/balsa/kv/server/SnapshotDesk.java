@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.OptionNames;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.SnapshotReply;
 import io.balsa.raft.RaftStatus;

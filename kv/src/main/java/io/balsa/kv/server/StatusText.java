@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.balsa.aeron.SealStatus;
+import io.balsa.kv.resp.OptionNames;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Membership;

@@ -67,6 +67,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         this.bounds = bounds;
         this.share = share;
         this.sessions = new Sessions(bounds);
+        // loads the commands now: on the applying thread that would delay the first write
+        new Execution(Draft.aside(view, 0)).run(new Command(OpCode.INCRBY, List.of(new byte[0])));
     }
 
     /** How much of the heap the state may take. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,9 +33,16 @@ final class GuardedNodes implements AutoCloseable {
 
     GuardedNodes(Protection protection) {
         cluster.level = 2;
+        final List<ServerSocket> ports = List.of(bind(LEADER), bind(FOLLOWER)); // before a server caches a status
         for (final int id : List.of(LEADER, FOLLOWER)) {
-            start(id, cluster.machines.get(id), protection, TIMEOUT);
+            start(id, ports.get(id), cluster.machines.get(id), protection, TIMEOUT);
         }
+    }
+
+    private ServerSocket bind(int id) {
+        final ServerSocket port = RespServer.bind(new HostPort("127.0.0.1", 0));
+        cluster.advertise(id, "127.0.0.1:" + port.getLocalPort());
+        return port;
     }
 
     static Protection keyed(Protection.Costs costs) {
@@ -43,10 +51,14 @@ final class GuardedNodes implements AutoCloseable {
 
     /** Starts a member's server, in the place of the one that it had. */
     void start(int id, KvStateMachine machine, Protection protection, Duration requestDeadline) {
-        Optional.ofNullable(servers.put(id, RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
+        start(id, bind(id), machine, protection, requestDeadline);
+    }
+
+    private void start(int id, ServerSocket port, KvStateMachine machine, Protection protection,
+                       Duration requestDeadline) {
+        Optional.ofNullable(servers.put(id, RespServer.start(port,
             cluster.member(id), machine, new RespServer.Settings(requestDeadline, PLACES, 64 << 20), protection)))
             .ifPresent(RespServer::close);
-        cluster.advertise(id, address(id));
     }
 
     /** Keeps all later entries from the state that the follower's server reads. */

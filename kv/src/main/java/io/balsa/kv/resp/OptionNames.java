@@ -1,4 +1,4 @@
-package io.balsa.kv.server;
+package io.balsa.kv.resp;
 
 import java.util.logging.Formatter;
 import java.util.logging.Handler;

@@ -1,4 +1,4 @@
-package io.balsa.kv.server;
+package io.balsa.kv.resp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
