@@ -96,6 +96,7 @@ public final class Scripts {
             budgetOfRun(), seeds.getAsLong());
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // a virtual thread is never preempted
     private Budget budgetOfRun() {
         final long startNs = clockNs.getAsLong();
         return new Budget(steps, runBytes, () -> {

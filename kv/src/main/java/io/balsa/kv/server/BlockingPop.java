@@ -45,8 +45,9 @@ final class BlockingPop {
     }
 
     static boolean waits(Call call) {
-        return call instanceof Call.Update(Command command) && command.op() == OpCode.CALL
-            && CommandTable.find(command.name()) instanceof CommandSpec spec && spec.has(CommandSpec.Trait.BLOCKS);
+        final CommandSpec spec = call instanceof Call.Update(Command command) && command.op() == OpCode.CALL
+            ? CommandTable.find(command.name()) : null;
+        return spec != null && spec.has(CommandSpec.Trait.BLOCKS);
     }
 
     /** Returns the reply; throws when the client leaves between attempts. One under way still pops its element. */

@@ -68,8 +68,9 @@ public final class Footprint {
 
     /** Only a key's first expiry takes memory, so a full store goes on renewing leases. */
     private static boolean renewsLease(KvView view, Command command) {
-        return (command.name().contains("EXPIRE") || command.name().equals("GETEX"))
-            && view.item(command.arguments().get(1)) instanceof Item item && item.expiresAt() != Keyspace.NEVER;
+        final boolean setsExpiry = command.name().contains("EXPIRE") || command.name().equals("GETEX");
+        final Item item = setsExpiry ? view.item(command.arguments().get(1)) : null;
+        return item != null && item.expiresAt() != Keyspace.NEVER;
     }
 
     /** A key that expires is counted twice, and the sum of two short floats may have thousands of digits. */
