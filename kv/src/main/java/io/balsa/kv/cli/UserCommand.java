@@ -37,7 +37,7 @@ final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "set",
+    @Command(name = "set", modelTransformer = ClientOptions.ForChanges.class,
         description = "Makes or changes a user. Clients need no password until the user 'default' has one or is off.")
     static final class SetOne implements Runnable {
         @Mixin
