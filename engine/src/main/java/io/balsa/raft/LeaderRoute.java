@@ -45,11 +45,6 @@ final class LeaderRoute {
         return row >= 0 && links.isKnown(row) && credentials.knowsLevel(row);
     }
 
-    /** Whether this member leads: then nothing is lost while the route stays the same. */
-    boolean isDirect() {
-        return core.takesCommands();
-    }
-
     boolean isOpen() {
         return leader != NONE;
     }

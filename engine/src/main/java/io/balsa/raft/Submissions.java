@@ -160,7 +160,7 @@ final class Submissions {
         pending.values().removeIf(submission -> isOver(submission, nowNs));
         unsent.removeIf(submission -> submission.outcome.isDone());
         for (final Submission<?> submission : pending.values()) {
-            if (!route.isDirect() && submission.sentBytes == submission.entry.length
+            if (submission.sentBytes == submission.entry.length
                 && nowNs - submission.sentNs >= resendNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
                 // Its entry may be among those that had arrived by then, and only wait to be applied.
                 submission.backlogIndex = Math.min(submission.backlogIndex, lastIndex);

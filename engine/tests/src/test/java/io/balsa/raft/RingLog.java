@@ -23,6 +23,8 @@ final class RingLog implements RaftLog {
     private long reportedIndex;
 
     volatile Room room = Room.YES;
+    /** A longer command finds the disk full. */
+    int roomBytes = Integer.MAX_VALUE;
     volatile boolean stalled;
     volatile boolean broken;
     volatile boolean misplaces;
@@ -78,7 +80,7 @@ final class RingLog implements RaftLog {
         if (cannotSay) {
             throw new StorageException("the disk does not answer");
         }
-        return room;
+        return commandBytes > roomBytes ? Room.DISK_FULL : room;
     }
 
     @Override

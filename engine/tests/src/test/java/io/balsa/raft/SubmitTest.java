@@ -235,6 +235,16 @@ class SubmitTest {
     }
 
     @Test
+    void theLeaderRepeatsItsOwnEntryThatFoundTooLittleRoom() {
+        startAtLevel2();
+        group.log(1).roomBytes = 0;
+        final CompletableFuture<SubmitOutcome<Long>> outcome = group.agent(1).submit(COMMAND, LONG);
+        group.runsFor(20);
+        group.log(1).roomBytes = Integer.MAX_VALUE;
+        assertEquals(Applied.class, await(outcome).getClass());
+    }
+
+    @Test
     void aGroupOfLevel1SeesNeitherFrameNorEntry() {
         group.elect(1);
         assertEquals(new Rejected<>(Reason.NOT_UPGRADED), submit(1, SHORT));
