@@ -36,7 +36,7 @@
  * BALSA.USERS [change]          how often the users were changed; after BALSA.KEY, with a change: 1, or 0 if outdated
  * BALSA.RANGE prefix limit [after]
  *                               1 if keys were left out, else 0; then the keys of the prefix, after the key given
- * BALSA.TYPEDRANGE              between nodes: a range of the keys of one type
+ * BALSA.TYPEDRANGE              between nodes: a range of keys, with their types
  * BALSA.EXEC                    between nodes: a whole transaction
  * BALSA.PACKED                  between nodes, before a request: its reply comes as one bulk string
  * BALSA.READINDEX               an index; a state that shows the entries up to it shows all acknowledged before

@@ -22,7 +22,7 @@ final class PieceCopy {
     static final long NO_EXPIRY = -1;
     private static final int ELEMENTS_AT_ONCE = 128;
     private static final Duration SCRATCH_LIFE = Duration.ofMinutes(10);
-    private static final Fate CHANGED = new Fate.Refused("it changed while it was copied; stop its writers");
+    private static final Fate CHANGED = new Fate.Refused("it expired or changed during the copy; stop its writers");
 
     /** Names the commands for a type, and how many words one element has. */
     private record Kind(String read, String add, String size, int width) {
@@ -56,10 +56,12 @@ final class PieceCopy {
         if (kind == null) {
             return type.equals("none") ? CHANGED : new Fate.Refused("the type " + type + " is not supported");
         }
-        final Fate fate = fill(key, kind) ? rename(key, kind, replace)
-            : new Fate.Refused("it holds a string or an element of more than " + Limits.VALUE_BYTES + " bytes");
-        execute("DEL", scratch);
-        return fate;
+        try {
+            return fill(key, kind) ? rename(key, kind, replace)
+                : new Fate.Refused("it holds a string or an element of more than " + Limits.VALUE_BYTES + " bytes");
+        } finally {
+            execute("DEL", scratch); // also after -OOM, or the pieces would keep the store full
+        }
     }
 
     /** Fills the scratch key, and tells whether every element fitted. */

@@ -6,6 +6,8 @@ public enum Effort {
     LOOKS_UP,
     /** It builds a reply that may be as long as a value. */
     LISTS,
+    /** It goes through a bounded part of a value. */
+    STEPS,
     /** It may go through whole values or all keys, however short its reply. */
     SEARCHES;
 
@@ -14,7 +16,8 @@ public enum Effort {
             case "GETRANGE", "SUBSTR", "HGETALL", "HKEYS", "HVALS", "HRANDFIELD", "SMEMBERS", "SRANDMEMBER", "LRANGE",
                 "ZRANGE", "ZREVRANGE", "ZRANGEBYSCORE", "ZREVRANGEBYSCORE", "ZRANGEBYLEX", "ZREVRANGEBYLEX",
                 "ZRANDMEMBER", "DUMP" -> LISTS;
-            case "KEYS", "SCAN", "RANDOMKEY", "HSCAN", "SSCAN", "ZSCAN", "LPOS", "LREM", "LINSERT", "SUNION", "SINTER",
+            case "HSCAN", "SSCAN", "ZSCAN" -> STEPS;
+            case "KEYS", "SCAN", "RANDOMKEY", "LPOS", "LREM", "LINSERT", "SUNION", "SINTER",
                 "SDIFF", "SINTERCARD", "ZUNION", "ZINTER", "ZDIFF", "ZINTERCARD", "SUNIONSTORE", "SINTERSTORE",
                 "SDIFFSTORE", "ZUNIONSTORE", "ZINTERSTORE", "ZDIFFSTORE", "ZRANGESTORE" -> SEARCHES;
             default -> LOOKS_UP;

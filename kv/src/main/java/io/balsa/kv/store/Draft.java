@@ -165,8 +165,13 @@ sealed class Draft implements Keyspace permits TracedDraft {
     @Override
     public Iterable<byte[]> keysFrom(byte[] first) {
         final KvView walked = view;
-        return () -> walked.map().tailMap(first, true).entrySet().stream().peek(pair -> elementsSeen++)
+        return () -> walked.map().tailMap(first, true).entrySet().stream().peek(pair -> pass(pair.getKey()))
             .filter(pair -> pair.getValue().expiresAt() > walked.now()).map(Map.Entry::getKey).iterator();
+    }
+
+    /** Notes that a walk has come to a key. */
+    void pass(byte[] key) {
+        elementsSeen++;
     }
 
     @Override

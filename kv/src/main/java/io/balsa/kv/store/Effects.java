@@ -26,9 +26,9 @@ import io.balsa.kv.wire.OpCode;
  * @param read          keys that must have exactly these revisions
  * @param storeRevision that the store must have, or {@link #ANY}
  * @param written       the {@link KvView#written} that it must have, or {@link #ANY}. A list of keys outlasts the
- *                      expiry of one, or a script would never get through a store in which keys expire all the time
+ *                      expiry of others, or a script would never get through a store in which keys expire all the time
  * @param time          that the script has read and the writes are executed at, or {@link #ANY}: that of the entry
- * @param latest        the cluster time after which {@code time} is too old
+ * @param latest        the cluster time after which {@code time} is too old, or a listed key has expired
  */
 public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long written, long time,
                       long latest, List<List<byte[]>> writes, KvReply reply) {
@@ -40,7 +40,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
     /** Tells whether the trial would read the same of this view. */
     boolean holdAt(KvView view) {
         final KvView then = time == ANY ? view : view.at(time); // shows keys that came and expired since
-        return (storeRevision == ANY || storeRevision == view.revision()) && (time == ANY || view.now() <= latest)
+        return (storeRevision == ANY || storeRevision == view.revision()) && view.now() <= latest
             && (written == ANY || written == view.written())
             && read.stream().allMatch(
                 one -> view.revision(one.key()) == one.revision() && then.revision(one.key()) == one.revision());

@@ -91,7 +91,11 @@ sealed class Execution permits Trial {
         final long seen = draft.elementsSeen();
         final KvReply reply = execute(spec, words.subList(1, words.size()));
         final Effort effort = Effort.of(spec);
-        steps += effort == Effort.SEARCHES ? draft.elementsSeen() - seen : 0;
+        steps += switch (effort) {
+            case LOOKS_UP, LISTS -> 0;
+            case STEPS -> Math.min(Limits.RANGE_KEYS, draft.elementsSeen() - seen);
+            case SEARCHES -> draft.elementsSeen() - seen;
+        };
         if (effort != Effort.LOOKS_UP && reply instanceof KvReply.Failure why && why.code() == KvReply.Code.ERR) {
             steps += Limits.REPLY_VALUES; // it may have built most of a reply that was too long
         }

@@ -68,8 +68,10 @@ public final class Footprint {
 
     /** Only a key's first expiry takes memory, so a full store goes on renewing leases. */
     private static boolean renewsLease(KvView view, Command command) {
-        final boolean setsExpiry = command.name().contains("EXPIRE") || command.name().equals("GETEX");
-        final Item item = setsExpiry ? view.item(command.arguments().get(1)) : null;
+        final int at = command.name().equals(Needs.IF) ? Needs.IF_WORDS : 0;
+        final String name = CommandTable.name(command.arguments().get(at));
+        final boolean setsExpiry = name.contains("EXPIRE") || name.equals("GETEX");
+        final Item item = setsExpiry ? view.item(command.arguments().get(at + 1)) : null;
         return item != null && item.expiresAt() != Keyspace.NEVER;
     }
 

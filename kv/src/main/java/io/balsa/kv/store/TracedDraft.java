@@ -15,6 +15,7 @@ final class TracedDraft extends Draft {
     private long keyBytes;
     private boolean readAll;
     private boolean listedKeys;
+    private long listedUntil = NEVER;
     private boolean readTime;
 
     TracedDraft(KvView base, long seed) {
@@ -36,6 +37,20 @@ final class TracedDraft extends Draft {
         return listedKeys;
     }
 
+    /** Returns the last time at which all keys that were listed or counted are still there. */
+    long listedUntil() {
+        return listedUntil;
+    }
+
+    @Override
+    void pass(byte[] key) {
+        super.pass(key);
+        final Item item = base.item(key);
+        if (item != null) {
+            listedUntil = Math.min(listedUntil, item.expiresAt() - 1);
+        }
+    }
+
     boolean hasReadTime() {
         return readTime;
     }
@@ -52,6 +67,9 @@ final class TracedDraft extends Draft {
     @Override
     public int size() {
         listedKeys = true;
+        if (!base.expiries().isEmpty()) {
+            listedUntil = Math.min(listedUntil, base.expiries().first().at() - 1);
+        }
         return super.size();
     }
 

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.script.ScriptHost;
@@ -83,10 +84,13 @@ public final class Trial extends Execution {
             command.op() == OpCode.TRANSACTION ? Transaction.of(command.arguments()).watched() : List.of(),
             draft.read(), draft.hasReadAll() ? view.revision() : Effects.ANY,
             draft.hasListedKeys() ? view.written() : Effects.ANY,
-            draft.hasReadTime() ? view.now() : Effects.ANY, latest, writes.stream().map(Write::words).toList(), reply)
+            draft.hasReadTime() ? view.now() : Effects.ANY,
+            Math.min(draft.listedUntil(), draft.hasReadTime() ? latest : Keyspace.NEVER),
+            writes.stream().map(Write::words).toList(), reply)
             .command(rights);
         return effects.fits() ? effects
-            : new Effects(List.of(), List.of(), Effects.ANY, Effects.ANY, Effects.ANY, 0, List.of(), TOO_MUCH)
+            : new Effects(List.of(), List.of(), Effects.ANY, Effects.ANY, Effects.ANY, Keyspace.NEVER, List.of(),
+                TOO_MUCH)
                 .command(rights);
     }
 

@@ -70,6 +70,8 @@ final class ExpiringKeysTest extends AtLevel2 {
         final GrowthGate full = new GrowthGate(machine);
         full.followersLimit(0);
         assertEquals(0, full.admit(Command.call(RandomWords.bytes(List.of("PEXPIRE", "lease", "9")))));
+        assertEquals(0,
+            full.admit(Command.call(RandomWords.bytes(List.of("BALSA.IF", "lease", "7", "PEXPIRE", "lease", "9")))));
         assertEquals(GrowthGate.REFUSED, full.admit(Command.call(RandomWords.bytes(List.of("PEXPIRE", "plain", "9")))));
     }
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script runs at the leader, and takes effect once, at a place in the log where what it read still holds. */
 final class TrialsTest extends AtLevel2 {
@@ -73,10 +74,26 @@ final class TrialsTest extends AtLevel2 {
 
     @Test
     void theExpiryOfAnotherKeyOutdatesNoList() throws IOException {
-        say(leader, "SET session v PX 9; SET cache:1 v");
+        say(leader, "SET account v PX 9; SET cache:1 v");
         final int before = cluster.offered.get();
         assertEquals(1L, evalBehindTime("return redis.call('del', unpack(redis.call('keys', 'cache:*')))"));
         assertEquals(before + 1, cluster.offered.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#redis.call('keys', 'lock:*')", "redis.call('dbsize')"})
+    void theExpiryOfAListedKeyOutdatesTheList(String count) throws IOException {
+        say(leader, "SET lock:1 v PX 5000");
+        assertEquals(0L, evalBehindTime("return redis.call('incrby', 'k', " + count + ")"));
+    }
+
+    @Test
+    void aScriptScansALargeSetInSmallSteps() throws IOException {
+        say(leader,
+            "SADD k " + IntStream.range(0, 50_000).mapToObj(Integer::toString).collect(Collectors.joining(" ")));
+        assertEquals(50_000L,
+            eval("local at, n = '0', 0 repeat local step = redis.call('sscan', 'k', at, 'count', 100) "
+                + "at, n = step[1], n + #step[2] until at == '0' return n"));
     }
 
     @Test
