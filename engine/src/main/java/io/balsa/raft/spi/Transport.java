@@ -60,6 +60,27 @@ public interface Transport extends AutoCloseable {
     int doWork();
 
     /**
+     * Returns the smoothed round trip to this peer, with the queues of the path and without the peer's disk. The
+     * engine's timers follow it.
+     *
+     * @return 0 if it has not been measured
+     */
+    default long roundTripNs(int peer) {
+        return 0;
+    }
+
+    /**
+     * Returns how many bytes of accepted frames the transport still holds for this peer and stream, and will send until
+     * they arrive or the connection breaks. The engine repeats no payload meanwhile. The count includes the transport's
+     * headers, and may fall up to 50 ms and a round trip after the frames have arrived.
+     *
+     * @return 0 if all have arrived, if the connection is broken, or if the transport repairs no loss
+     */
+    default long undeliveredBytes(int peer, int stream) {
+        return 0;
+    }
+
+    /**
      * Tells that this peer has said nothing to this node for two election timeouts: its name may lead to another
      * address by now. Followers are silent among each other, so this need not mean that anything is wrong. Called once
      * in a heartbeat interval while the silence lasts. A transport whose peers never move does nothing.
