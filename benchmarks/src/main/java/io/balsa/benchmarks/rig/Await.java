@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -13,6 +14,12 @@ final class Await {
 
     /** The first of {@code candidates} that passes, asked again and again for half a minute. */
     static <T> T first(Collection<T> candidates, Predicate<T> test, String what) throws InterruptedException {
+        return first(candidates, test, what, Duration.ofMillis(1));
+    }
+
+    /** The same with a pause between the rounds, for a test that costs the nodes time. */
+    static <T> T first(Collection<T> candidates, Predicate<T> test, String what, Duration pause)
+        throws InterruptedException {
         final long deadline = System.nanoTime() + LIMIT_NS;
         while (System.nanoTime() < deadline) {
             for (T candidate : candidates) {
@@ -20,7 +27,7 @@ final class Await {
                     return candidate;
                 }
             }
-            Thread.sleep(1);
+            Thread.sleep(pause);
         }
         throw new IllegalStateException("waited " + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NS) + " s for " + what);
     }

@@ -1,8 +1,11 @@
 package io.balsa.benchmarks.rig;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.aeron.ClusterKey;
@@ -14,8 +17,10 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.StateMachine;
+import org.agrona.DirectBuffer;
 
-/** A node of Balsa with its shipped defaults: log on Chronicle Queue, Aeron UDP on loopback. */
+/** A node of Balsa with its shipped defaults: log on Chronicle Queue, Aeron UDP. */
 final class BalsaMember implements Member {
     private static final long CLUSTER = 0x2161;
     /** Protects nothing: the node processes of a measurement only need the same one. */
@@ -32,12 +37,14 @@ final class BalsaMember implements Member {
         for (int member = 0; member < Subject.NODES; member++) {
             members.put(member, Ports.address(member, 0));
         }
-        final SmallMap map = new SmallMap();
         node = BalsaNode.of(id, members, setting.home(id)).clusterId(CLUSTER).bootstrap(true)
             .durability(setting.forced() ? Durability.FORCED : Durability.MEMORY_QUORUM)
             .raft(raft -> {
                 if (setting.shortTimeouts()) {
                     raft.electionTimeout(Duration.ofMillis(150)).heartbeatInterval(Duration.ofMillis(50));
+                }
+                if (setting.snapshots()) {
+                    raft.snapshotEveryBytes(0).keepLogBytes(0);
                 }
             })
             .network(network -> {
@@ -46,7 +53,7 @@ final class BalsaMember implements Member {
                     network.clusterKey(ClusterKey.parse(KEY_OF_ZEROS));
                 }
             })
-            .start((index, term, command, offset, length) -> map.put(command, offset, length));
+            .start(new Replica(new SmallMap(), setting.snapshots()));
     }
 
     @Override
@@ -82,12 +89,41 @@ final class BalsaMember implements Member {
     }
 
     @Override
+    public Progress progress() {
+        final RaftStatus status = node.status();
+        return new Progress(status.role() == Role.LEADER, status.term(), status.appliedIndex());
+    }
+
+    @Override
+    public void compact() throws InterruptedException {
+        final long index = node.takeSnapshot().join();
+        Await.first(List.of(node), any -> node.status().snapshots().firstIndex() >= index, "the log to be dropped");
+    }
+
+    @Override
     public void close() {
         final long term = node.status().term();
-        if (term > 1) { // nobody was to be deposed here
+        if (term > 1 && !Ports.ON_HOSTS) { // between hosts, the report counts elections
             System.err.println("Balsa: ended in term " + term);
         }
         node.close();
+    }
+
+    private record Replica(SmallMap map, boolean snapshots) implements StateMachine<Long> {
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return map.put(command, offset, length);
+        }
+
+        @Override
+        public Optional<View> freeze() {
+            return snapshots ? Optional.of(map.copy()::writeTo) : Optional.empty();
+        }
+
+        @Override
+        public void restore(InputStream state) throws IOException {
+            map.readFrom(state);
+        }
     }
 
     /** One for each slot, so that nothing is allocated for an operation. */

@@ -107,6 +107,17 @@ final class Caller implements Answers {
         return latencies;
     }
 
+    /** Writes each command once, with at most {@code width} under way, and waits for the last of them. */
+    void writeOnce(Command[] commands, int width) throws Exception {
+        begin(width, 0);
+        for (Command command : commands) {
+            final Slot slot = freeSlot(width);
+            slot.startNs = System.nanoTime();
+            hand(number -> subject.propose(number, command), slot);
+        }
+        drain();
+    }
+
     /**
      * Hands over {@code perSecond} operations a second, evenly, whether or not earlier ones were answered; an operation
      * that comes late because the caller was held up counts from when it should have been.
@@ -193,6 +204,9 @@ final class Caller implements Answers {
         while (!operation.offer(slot.number)) {
             if (failure != null) {
                 throw new IllegalStateException("an operation failed: " + failure);
+            }
+            if (System.nanoTime() - slot.startNs > GIVE_UP_NS) {
+                throw new IllegalStateException("an operation was not taken for 60 s");
             }
             if (collect() + subject.poll() == 0) {
                 Thread.yield();

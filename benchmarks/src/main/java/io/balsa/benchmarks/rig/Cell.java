@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
+import io.balsa.benchmarks.hosts.Link;
 import io.balsa.raft.RaftStatus;
 import org.HdrHistogram.Histogram;
 
@@ -18,14 +19,34 @@ record Cell(Map<String, String> values) {
 
     /** Which system was measured, and in what circumstances. */
     static Map<String, String> circumstances(Contender contender, Plan plan, Kind kind, int bytes, int load) {
+        final Map<String, String> values = circumstances(contender, plan, kind.name().toLowerCase(Locale.ROOT));
+        values.put("bytes", String.valueOf(bytes));
+        values.put("load", String.valueOf(load));
+        return values;
+    }
+
+    /** The same between hosts, for a plan of one system. */
+    static Map<String, String> circumstances(Plan plan, Trial trial, Link link) {
+        final Map<String, String> values = circumstances(plan.systems().getFirst(), plan, trial.toString());
+        values.put("link", link.name());
+        values.put("rmemMax", plan.hosts().rmemMax().getFirst());
+        return values;
+    }
+
+    private static Map<String, String> circumstances(Contender contender, Plan plan, String kind) {
         final Map<String, String> values = new LinkedHashMap<>();
         values.put("system", contender.toString());
         values.put("layout", plan.layout().toString());
         values.put("durability", Plan.durability(plan.forced()));
-        values.put("kind", kind.name().toLowerCase(Locale.ROOT));
-        values.put("bytes", String.valueOf(bytes));
-        values.put("load", String.valueOf(load));
+        values.put("kind", kind);
         return values;
+    }
+
+    /** From figures by their names. */
+    static Cell of(Map<String, String> circumstances, Map<String, Double> figures) {
+        final Map<String, String> values = new LinkedHashMap<>(circumstances);
+        figures.forEach((name, figure) -> number(values, name, figure));
+        return new Cell(values);
     }
 
     /** From what was measured between two looks at the machine. */
@@ -51,16 +72,12 @@ record Cell(Map<String, String> values) {
 
     /** A time of a single event. */
     static Cell of(Map<String, String> circumstances, double milliseconds) {
-        final Map<String, String> values = new LinkedHashMap<>(circumstances);
-        number(values, "ms", milliseconds);
-        return new Cell(values);
+        return of(circumstances, Map.of("ms", milliseconds));
     }
 
     /** What idle processes used, in percent of a core. */
     static Cell ofIdle(Map<String, String> circumstances, double percent) {
-        final Map<String, String> values = new LinkedHashMap<>(circumstances);
-        number(values, "percent", percent);
-        return new Cell(values);
+        return of(circumstances, Map.of("percent", percent));
     }
 
     /** And how long the stages of an operation took, of several nodes that tell of one, the last. */
@@ -85,7 +102,7 @@ record Cell(Map<String, String> values) {
 
     static Cell parse(String line) {
         final Map<String, String> values = new LinkedHashMap<>();
-        for (String pair : line.substring(PREFIX.length()).split("\t")) {
+        for (String pair : line.substring(PREFIX.length()).stripTrailing().split("\t", -1)) {
             final int equals = pair.indexOf('=');
             values.put(pair.substring(0, equals), pair.substring(equals + 1));
         }

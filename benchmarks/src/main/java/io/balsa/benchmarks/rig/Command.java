@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One write: a key of eight bytes, and a value up to the length asked for. Nobody changes it once it is made, so a
+ * One write: a key of eight bytes, and a value up to the length asked for. It never changes once it is made, so a
  * subject may keep it without a copy.
  *
  * @param bytes  the command
@@ -17,8 +17,13 @@ record Command(byte[] bytes, UnsafeBuffer buffer) {
 
     /** One command of {@code length} bytes for each key. */
     static Command[] all(int length) {
-        final Command[] all = new Command[KEYS];
-        for (int key = 0; key < KEYS; key++) {
+        return some(KEYS, length);
+    }
+
+    /** One command of {@code length} bytes for each of the first keys. */
+    static Command[] some(int keys, int length) {
+        final Command[] all = new Command[keys];
+        for (int key = 0; key < keys; key++) {
             final byte[] bytes = new byte[length];
             ByteBuffer.wrap(bytes).putLong(0, key);
             all[key] = new Command(bytes, new UnsafeBuffer(bytes));

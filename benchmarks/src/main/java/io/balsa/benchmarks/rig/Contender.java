@@ -7,12 +7,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.balsa.benchmarks.hosts.Hosts;
+
 /** What can be measured, and with which settings. */
 enum Contender {
     /** Bytes written and forced on three files at once. */
     FILES("floor: three files", "write and fdatasync by three threads on three files at once, allocated before"),
     /** A datagram there and back. */
     UDP("floor: UDP", "one datagram on loopback there and back, one thread that spins"),
+    /** One stream between two hosts. */
+    TCP("one TCP stream", "from host to host, without a disk; its small write is the round trip; hosts only"),
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     JGROUPS("jgroups-raft 1.1.4", "TCP, file log, log_use_fsync as said, no snapshots; else as shipped"),
@@ -42,11 +46,15 @@ enum Contender {
     }
 
     boolean isFloor() {
-        return this == FILES || this == UDP;
+        return this == FILES || this == UDP || this == TCP;
+    }
+
+    boolean isBalsa() {
+        return this == BALSA || this == SEALED;
     }
 
     boolean isPeer() {
-        return !isFloor() && this != BALSA && this != SEALED;
+        return !isFloor() && !isBalsa();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
@@ -87,11 +95,24 @@ enum Contender {
     boolean can(Layout layout, boolean forced) {
         return switch (this) {
             case FILES, UDP -> layout == Layout.JVM;
+            case TCP -> layout == Layout.HOSTS;
             case ETCD -> layout != Layout.JVM && forced;
             case REDIS -> layout == Layout.SOCKETS && forced;
             case BALSA -> layout != Layout.SOCKETS || forced;
-            case SEALED, JGROUPS, AERON, SOFAJRAFT, RATIS -> layout != Layout.SOCKETS;
+            case SEALED, SOFAJRAFT -> layout != Layout.SOCKETS;
+            case JGROUPS, AERON, RATIS -> layout == Layout.JVM || layout == Layout.PROCESSES;
         };
+    }
+
+    /** Whether a trial between hosts applies to it. */
+    boolean has(Trial trial) {
+        return this != TCP || (trial != Trial.LARGE && trial != Trial.DOWN);
+    }
+
+    /** Its trials on these hosts, with nothing started yet. */
+    Trials trials(Plan plan, Hosts hosts, Setting setting) {
+        return this == TCP ? new TcpTrials(plan, hosts) : new GroupTrials(plan, hosts,
+            this == ETCD ? new HostedEtcd(hosts, setting) : new HostedJvms(hosts, this, setting), setting);
     }
 
     /** All of it in this JVM, or the caller's side of node processes. */
@@ -118,12 +139,12 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, SEALED, JGROUPS, SOFAJRAFT -> new GateSubject(nodes);
+            case BALSA, SEALED, JGROUPS, SOFAJRAFT -> new GateSubject(nodes, false);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
             case RATIS -> new RatisSubject(nodes, layout);
             case ETCD -> new EtcdSubject(nodes, false);
             case REDIS -> throw new IllegalArgumentException(this + " is measured at its socket");
-            case FILES, UDP -> throw new IllegalArgumentException(this + " is a floor, not a system");
+            case FILES, UDP, TCP -> throw new IllegalArgumentException(this + " is a floor, not a system");
         };
     }
 
@@ -138,7 +159,7 @@ enum Contender {
             case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED);
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
-            case AERON, RATIS, ETCD, REDIS, FILES, UDP ->
+            case AERON, RATIS, ETCD, REDIS, FILES, UDP, TCP ->
                 throw new IllegalArgumentException(this + " has its own client");
         };
     }
@@ -148,7 +169,7 @@ enum Contender {
         return switch (this) {
             case AERON -> new AeronClusterNode(id, setting, layout);
             case RATIS -> new RatisNode(id, setting, layout);
-            case BALSA, SEALED, JGROUPS, SOFAJRAFT, ETCD, REDIS, FILES, UDP ->
+            case BALSA, SEALED, JGROUPS, SOFAJRAFT, ETCD, REDIS, FILES, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

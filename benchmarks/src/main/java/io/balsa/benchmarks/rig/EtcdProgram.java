@@ -9,21 +9,23 @@ final class EtcdProgram {
     }
 
     static Processes processes(Setting setting) {
+        return new Processes(id -> command(id, setting));
+    }
+
+    static List<String> command(int id, Setting setting) {
         final String etcd = Programs.find("etcd").orElseThrow(() -> new IllegalStateException(
             "etcd is not on the PATH: install etcd-server or name it in $ETCD")).toString();
-        return new Processes(id -> {
-            final List<String> command = new ArrayList<>(List.of(etcd, "--name", "n" + id,
-                "--data-dir", setting.home(id).toString(),
-                "--listen-client-urls", "http://" + client(id), "--advertise-client-urls", "http://" + client(id),
-                "--listen-peer-urls", "http://" + peer(id), "--initial-advertise-peer-urls", "http://" + peer(id),
-                "--initial-cluster", Ports.forAll(node -> "n" + node + "=http://" + peer(node), ","),
-                "--initial-cluster-state", "new", "--logger", "zap", "--log-level", "panic",
-                "--quota-backend-bytes", "8589934592"));
-            if (setting.shortTimeouts()) {
-                command.addAll(List.of("--heartbeat-interval", "30", "--election-timeout", "150"));
-            }
-            return command;
-        });
+        final List<String> command = new ArrayList<>(List.of(etcd, "--name", "n" + id,
+            "--data-dir", setting.home(id).toString(),
+            "--listen-client-urls", "http://" + client(id), "--advertise-client-urls", "http://" + client(id),
+            "--listen-peer-urls", "http://" + peer(id), "--initial-advertise-peer-urls", "http://" + peer(id),
+            "--initial-cluster", Ports.forAll(node -> "n" + node + "=http://" + peer(node), ","),
+            "--initial-cluster-state", "new", "--logger", "zap", "--log-level", "panic",
+            "--quota-backend-bytes", "8589934592"));
+        if (setting.shortTimeouts()) {
+            command.addAll(List.of("--heartbeat-interval", "30", "--election-timeout", "150"));
+        }
+        return command;
     }
 
     /** Where clients find node {@code id}. */

@@ -100,7 +100,7 @@ final class EtcdSubject implements Subject {
             return false;
         }
         final ManagedChannel channel = channels.computeIfAbsent(connectionEach ? slot : 0,
-            any -> NettyChannelBuilder.forAddress("127.0.0.1", Ports.of(leader, 0)).usePlaintext().build());
+            any -> NettyChannelBuilder.forAddress(Ports.host(leader), Ports.of(leader, 0)).usePlaintext().build());
         ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, new Answer(slot));
         return true;
     }

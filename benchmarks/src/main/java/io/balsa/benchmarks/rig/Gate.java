@@ -6,6 +6,7 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -38,8 +39,12 @@ final class Gate implements Answers {
     private final Answer[] done = new Answer[Caller.MOST_OUTSTANDING];
     private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ByteBuffer out = ByteBuffer.allocateDirect(4 * ANSWER_BYTES * Caller.MOST_OUTSTANDING);
+    private final boolean sleeps;
+    private volatile Optional<SocketWait> wait = Optional.empty();
 
-    Gate() {
+    /** With {@code sleeps}, the serving thread waits in a {@link SocketWait} instead of polling. */
+    Gate(boolean sleeps) {
+        this.sleeps = sleeps;
         for (int slot = 0; slot < done.length; slot++) {
             done[slot] = new Answer(DONE, slot);
         }
@@ -51,23 +56,29 @@ final class Gate implements Answers {
     @Override
     public void done(int slot) {
         answers.offer(done[slot]);
+        wait.ifPresent(SocketWait::wake);
     }
 
     @Override
     public void failed(int slot, String why) {
         answers.offer(new Answer(FAILED, slot));
+        wait.ifPresent(SocketWait::wake);
     }
 
-    /** Serves one caller after the other, for ever. */
-    void serve(int port, Member member) throws Exception {
+    /** Serves one caller after the other at the port of node {@code id}, for ever. */
+    void serve(int id, Member member) throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
             server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            server.bind(new InetSocketAddress("127.0.0.1", port));
+            server.bind(new InetSocketAddress(Ports.host(id), Ports.of(id, Ports.GATE)));
             while (server.isOpen()) {
                 try (SocketChannel caller = server.accept()) {
                     serve(caller, member);
                 } catch (IOException gone) {
                     System.err.println("gate: caller gone: " + gone.getMessage());
+                } finally {
+                    if (wait.isPresent()) {
+                        wait.get().close();
+                    }
                 }
             }
         }
@@ -79,6 +90,7 @@ final class Gate implements Answers {
         in.clear();
         out.clear();
         answers.clear();
+        wait = sleeps ? Optional.of(new SocketWait(caller)) : Optional.empty();
         final IdleStrategy idle = new BackoffIdleStrategy(100, 10, 1_000, 50_000);
         while (true) {
             final int received = caller.read(in);
@@ -90,7 +102,12 @@ final class Gate implements Answers {
                 idle.reset();
             }
             in.compact();
-            idle.idle(received + sendAnswers(caller));
+            final int work = received + sendAnswers(caller);
+            if (sleeps) {
+                wait.orElseThrow().sleep(out.position() > 0);
+            } else {
+                idle.idle(work);
+            }
         }
     }
 
@@ -112,6 +129,7 @@ final class Gate implements Answers {
         return true;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it: the node may need this processor
     private void hand(Member member, byte kind, int slot, Command command, SocketChannel caller) throws IOException {
         try {
             while (!(kind == READ ? member.read(slot) : member.propose(slot, command))) {

@@ -16,12 +16,16 @@ final class GateSubject implements Subject {
     private final Nodes nodes;
     private final ByteBuffer in = ByteBuffer.allocateDirect(Gate.BUFFER_BYTES);
     private final ByteBuffer out = ByteBuffer.allocateDirect(Gate.BUFFER_BYTES);
+    private final boolean sleeps;
+    private SocketWait wait;
     private Answers answers;
     private SocketChannel channel;
     private int leader = -1;
     private long lookAgainNs = System.nanoTime();
 
-    GateSubject(Nodes nodes) {
+    /** With {@code sleeps}, a poll that finds no work waits in a {@link SocketWait}. */
+    GateSubject(Nodes nodes, boolean sleeps) {
+        this.sleeps = sleeps;
         this.nodes = nodes;
     }
 
@@ -87,6 +91,9 @@ final class GateSubject implements Subject {
             in.compact();
             if (refused) {
                 disconnect();
+            } else if (sleeps && work == 0) {
+                wait.sleep(out.position() > 0);
+                return 1; // the caller has no need to back off as well
             }
             return work;
         } catch (IOException e) {
@@ -108,6 +115,9 @@ final class GateSubject implements Subject {
     private void disconnect() {
         try {
             channel.close();
+            if (sleeps) {
+                wait.close();
+            }
         } catch (IOException e) {
             System.err.println("closing the connection to node " + leader + ": " + e.getMessage());
         }
@@ -129,10 +139,11 @@ final class GateSubject implements Subject {
     }
 
     /** Null if that node is down or does not lead. */
+    @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it: the node may need this processor
     private SocketChannel connectedIfLeader(int id) {
         SocketChannel candidate = null;
         try {
-            candidate = SocketChannel.open(new InetSocketAddress("127.0.0.1", Ports.of(id, Ports.GATE)));
+            candidate = SocketChannel.open(new InetSocketAddress(Ports.host(id), Ports.of(id, Ports.GATE)));
             candidate.setOption(StandardSocketOptions.TCP_NODELAY, true);
             candidate.configureBlocking(false);
             in.clear();
@@ -144,6 +155,7 @@ final class GateSubject implements Subject {
                 Thread.yield();
             }
             if (!in.hasRemaining() && in.get(0) == Gate.DONE) {
+                wait = sleeps ? new SocketWait(candidate) : null;
                 return candidate;
             }
             candidate.close();

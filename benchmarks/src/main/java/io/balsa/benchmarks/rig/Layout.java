@@ -9,7 +9,9 @@ enum Layout {
     /** Each node a process of its own, and the caller another. */
     PROCESSES("three node processes and a caller process"),
     /** As users see them: servers started by their own programs, and each operation under way on its own connection. */
-    SOCKETS("servers and a caller process, one operation a connection");
+    SOCKETS("servers and a caller process, one operation a connection"),
+    /** Each node in a network namespace of its own, with an emulated link between them. */
+    HOSTS("three hosts and a caller process");
 
     private final String words;
 

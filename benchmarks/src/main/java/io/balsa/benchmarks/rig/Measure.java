@@ -38,11 +38,13 @@ final class Measure {
         Logger.getLogger("").setLevel(Level.SEVERE); // of libraries
         final Plan plan = Plan.parse(Arrays.asList(args).subList(2, args.length));
         final boolean kill = plan.kills() > 0;
-        final Setting setting = new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(), kill);
+        final Setting setting = new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(), kill, false);
         final Measure measure = new Measure(plan.systems().getFirst(), plan, setting);
         int status = 0;
         try {
-            if (measure.contender.isFloor()) {
+            if (plan.layout() == Layout.HOSTS) {
+                HostsMeasure.run(plan, setting, Measure::print);
+            } else if (measure.contender.isFloor()) {
                 measure.floors();
             } else if (kill) {
                 measure.failovers();

@@ -25,6 +25,16 @@ interface Member extends AutoCloseable {
         return List.of();
     }
 
+    /** Tells how far this member has come; needed between hosts only. */
+    default Progress progress() {
+        throw new UnsupportedOperationException("not measured between hosts");
+    }
+
+    /** Takes a snapshot at an idle leader and drops the log before it; needs {@link Setting#snapshots}. */
+    default void compact() throws Exception {
+        throw new UnsupportedOperationException("no snapshots here");
+    }
+
     @Override
     void close();
 }

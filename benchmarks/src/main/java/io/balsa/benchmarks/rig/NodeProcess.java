@@ -28,9 +28,14 @@ final class NodeProcess {
         final Thread ending = new Thread(NodeProcess::endWithInput, "end");
         ending.setDaemon(true);
         ending.start();
-        if (contender.hasMembers()) {
-            final Gate gate = new Gate();
-            gate.serve(Ports.of(id, Ports.GATE), contender.member(id, setting, gate));
+        if (Ports.ON_HOSTS) {
+            final Gate gate = new Gate(true);
+            final RestartableMember member = new RestartableMember(contender, id, setting, gate);
+            Thread.ofPlatform().name("control").start(member::serve);
+            gate.serve(id, member);
+        } else if (contender.hasMembers()) {
+            final Gate gate = new Gate(false);
+            gate.serve(id, contender.member(id, setting, gate));
         } else {
             contender.node(id, setting, Layout.PROCESSES);
             ending.join();

@@ -4,6 +4,17 @@ import java.io.IOException;
 
 /** The nodes of a group, wherever they run. */
 interface Nodes extends AutoCloseable {
+    /** Stands for nodes that run before their client starts, and after it closes. */
+    Nodes RUNNING = new Nodes() {
+        @Override
+        public void start() {
+        }
+
+        @Override
+        public void close() {
+        }
+    };
+
     /** Starts them all; does not wait for a leader. */
     void start() throws Exception;
 

@@ -5,8 +5,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.balsa.benchmarks.hosts.Link;
 
 /**
  * What to measure, as the command line says it.
@@ -19,20 +24,24 @@ import java.util.function.Function;
  * @param rates       open loop, operations a second
  * @param reads       whether linearizable reads are measured as well
  * @param kills       how often the leader is killed; 0: never
- * @param repeats     how often each system is started anew
+ * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
  * @param warmNs      warm-up of each process; three times that where the nodes are processes, which warm up apart
  * @param measureNs   how long each figure is measured
  * @param dir         where the nodes' data goes
  * @param out         where the results go: this with an ending
  * @param jvmOptions  more options for the measured JVMs
+ * @param hosts       the options of the layout hosts
  */
 record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
             List<Boolean> durable, List<Integer> rates, boolean reads, int kills, int repeats, long warmNs,
-            long measureNs, Path dir, Path out, List<String> jvmOptions) {
+            long measureNs, Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
     static final String USAGE = """
         rig [--quick | --full] [--systems a,b] [--outstanding 1,64] [--size 64,1024] [--layout jvm,processes,sockets]
             [--durability forced,memory] [--rates 1000,20000] [--reads yes|no] [--kills N] [--repeats N]
-            [--warmup SECONDS] [--seconds SECONDS] [--dir DIR] [--out PATH] [--jvm "OPTIONS"]""";
+            [--warmup SECONDS] [--seconds SECONDS] [--dir DIR] [--out PATH] [--jvm "OPTIONS"]
+        rig --layout hosts [--link lan,zones,regions20,regions80,narrow,lossy,100mbit+20ms+1%+256kib]
+            [--systems tcp,sealed,balsa,etcd,sofajraft] [--measures small,large,pipelined,down,snapshot]
+            [--rmem-max machine,212992] [--tcp cubic|bbr] [--large BYTES] [--state BYTES] [--repeats N] ...""";
 
     /** Of an option given twice the last one counts. Unknown ones: {@link IllegalArgumentException}. */
     static Plan parse(List<String> args) {
@@ -76,8 +85,28 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         return layout == Layout.JVM ? warmNs : 3 * warmNs;
     }
 
+    /** A median needs fewer writes than a rate does, and a 99th percentile needs more. */
+    long measureNs(Trial trial) {
+        return switch (trial) {
+            case SMALL, LARGE -> measureNs / 3;
+            case PIPELINED, SNAPSHOT -> measureNs;
+            case DOWN -> 2 * measureNs;
+        };
+    }
+
+    /** How long a load runs before it is measured; windows grow with each round trip. */
+    long settleNs(Trial trial, Link link) {
+        return measureNs / 4 + (trial == Trial.PIPELINED ? 20 * link.roundTripNs() : 0);
+    }
+
     private static final class Parser {
-        private List<Contender> systems = List.of(Contender.values());
+        private static final List<String> ONLY_HOSTS =
+            List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
+        private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads");
+
+        private final Set<String> given = new TreeSet<>();
+        private List<Contender> systems = Arrays.stream(Contender.values()).filter(any -> any != Contender.TCP)
+            .toList();
         private List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
         private List<Integer> sizes = List.of(64, 1024);
         private List<Layout> layouts = List.of(Layout.JVM);
@@ -91,6 +120,12 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         private Path dir = Path.of(System.getProperty("rig.dir", "."));
         private Path out = dir.resolveSibling("report");
         private List<String> jvmOptions = List.of();
+        private List<Link> links = Link.NAMES.stream().map(Link::parse).toList();
+        private List<Trial> trials = List.of();
+        private List<String> rmemMax = List.of(HostsPlan.MACHINE);
+        private String tcp = "";
+        private int largeBytes;
+        private int stateBytes;
 
         void quick() {
             outstanding = List.of(1, 64, 1024);
@@ -100,7 +135,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         }
 
         void full() {
-            layouts = List.of(Layout.values());
+            layouts = List.of(Layout.JVM, Layout.PROCESSES, Layout.SOCKETS);
             durable = List.of(true, false);
             rates = List.of(1_000, 10_000);
             reads = true;
@@ -108,12 +143,13 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         }
 
         void option(String name, String value) {
+            given.add(name);
             switch (name) {
                 case "--systems" -> systems = list(value, Contender::named);
                 case "--outstanding" -> outstanding = list(value, Integer::valueOf);
                 case "--size" -> sizes = list(value, Integer::valueOf);
                 case "--layout" ->
-                    layouts = list(value, layout -> Layout.valueOf(oneOf(layout, "jvm", "processes", "sockets")
+                    layouts = list(value, layout -> Layout.valueOf(oneOf(layout, "jvm", "processes", "sockets", "hosts")
                         .toUpperCase(Locale.ROOT)));
                 case "--durability" ->
                     durable = list(value, word -> oneOf(word, durability(true), durability(false)).equals("forced"));
@@ -126,13 +162,56 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 case "--dir" -> dir = Path.of(value);
                 case "--out" -> out = Path.of(value);
                 case "--jvm" -> jvmOptions = list(value.trim(), " +", Function.identity());
+                case "--link" -> links = list(value, Link::parse);
+                case "--measures" -> trials = list(value, Trial::named);
+                case "--rmem-max" -> rmemMax = list(value, limit -> limit.equals(HostsPlan.MACHINE) ? limit
+                    : String.valueOf(bytes(name, limit, 4096, 1 << 29)));
+                case "--tcp" -> tcp = oneOf(value, "cubic", "bbr");
+                case "--large" -> largeBytes = bytes(name, value, Long.BYTES, HostsPlan.MOST_LARGE_BYTES);
+                case "--state" -> stateBytes = bytes(name, value, 1_000_000, HostsPlan.MOST_STATE_BYTES);
                 default -> throw new IllegalArgumentException("unknown option " + name);
             }
         }
 
         Plan plan() {
+            final boolean hosts = layouts.contains(Layout.HOSTS);
+            for (String name : hosts ? NOT_HOSTS : ONLY_HOSTS) {
+                require(!given.contains(name), name + (hosts ? " does not go with" : " needs") + " --layout hosts");
+            }
+            if (hosts) {
+                fitToHosts();
+            }
             return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, kills, repeats, nanos(warm),
-                nanos(seconds), dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions);
+                nanos(seconds), dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions,
+                new HostsPlan(links, trials, rmemMax, tcp, largeBytes, stateBytes));
+        }
+
+        private void fitToHosts() {
+            require(layouts.size() == 1 && durable.size() == 1 && kills == 0,
+                "--layout hosts needs a run of its own, with one durability and without kills");
+            require(!links.isEmpty() && !rmemMax.isEmpty(), "--link and --rmem-max need a value");
+            if (!given.contains("--systems")) {
+                systems = Stream.of(Contender.TCP, Contender.SEALED, Contender.ETCD, Contender.SOFAJRAFT)
+                    .filter(system -> system.can(Layout.HOSTS, durable.getFirst())).toList();
+            }
+            for (Contender system : systems) {
+                require(system.can(Layout.HOSTS, durable.getFirst()),
+                    system + " is not measured between hosts with durability " + durability(durable.getFirst()));
+            }
+            repeats = given.contains("--repeats") ? repeats : 3;
+            seconds = given.contains("--seconds") ? seconds : 2;
+        }
+
+        private static int bytes(String name, String value, int least, int most) {
+            final int bytes = value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : -1;
+            require(bytes >= least && bytes <= most, name + " takes " + least + " to " + most + " bytes, not " + value);
+            return bytes;
+        }
+
+        private static void require(boolean condition, String complaint) {
+            if (!condition) {
+                throw new IllegalArgumentException(complaint);
+            }
         }
 
         private static long nanos(double seconds) {

@@ -4,10 +4,18 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Where the nodes of a subject listen, on loopback; a rig runs one subject at a time, and has ports of its own. */
+import io.balsa.benchmarks.hosts.Hosts;
+
+/** Where the nodes of a subject listen; a rig runs one subject at a time, and has ports of its own. */
 final class Ports {
     /** The port of a node at which {@link Gate} listens. */
     static final int GATE = 9;
+    /** The port of a node at which {@link HostedMembers} watch it. */
+    static final int CONTROL = 8;
+
+    /** The property that is true where each node has a host of its own; else all are on loopback. */
+    static final String HOSTS_PROPERTY = "rig.hosts";
+    static final boolean ON_HOSTS = Boolean.getBoolean(HOSTS_PROPERTY);
 
     /** The property with the first port. */
     static final String PROPERTY = "rig.port";
@@ -33,7 +41,12 @@ final class Ports {
 
     /** The same port, with its address. */
     static String address(int id, int number) {
-        return "127.0.0.1:" + of(id, number);
+        return host(id) + ':' + of(id, number);
+    }
+
+    /** The IP address of node {@code id}. */
+    static String host(int id) {
+        return ON_HOSTS ? Hosts.address(id) : "127.0.0.1";
     }
 
     /** A list with one item for each node. */

@@ -29,15 +29,18 @@ final class Processes implements Nodes {
 
     /** Each node a JVM with the options and libraries of this one. */
     static Processes ofJvms(Contender contender, Setting setting) {
-        return new Processes(id -> {
-            final List<String> command = new ArrayList<>();
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-            command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeProcess.class.getName(),
-                contender.toString(), String.valueOf(id)));
-            command.addAll(setting.arguments());
-            return command;
-        });
+        return new Processes(id -> jvm(contender, id, setting));
+    }
+
+    /** The command line of one such JVM. */
+    static List<String> jvm(Contender contender, int id, Setting setting) {
+        final List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeProcess.class.getName(),
+            contender.toString(), String.valueOf(id)));
+        command.addAll(setting.arguments());
+        return command;
     }
 
     @Override
@@ -53,13 +56,19 @@ final class Processes implements Nodes {
     }
 
     /** As {@code kill -9} does; returns when the process is gone. */
-    void kill(int id) {
-        deadCpuNs += cpuNs(running[id]);
-        running[id].destroyForcibly().onExit().join();
+    synchronized void kill(int id) {
+        if (isAlive(id)) {
+            deadCpuNs += cpuNs(running[id]);
+            running[id].destroyForcibly().onExit().join();
+        }
+    }
+
+    boolean isAlive(int id) {
+        return running[id] != null && running[id].isAlive();
     }
 
     @Override
-    public long otherCpuNs() {
+    public synchronized long otherCpuNs() {
         long sum = deadCpuNs;
         for (Process process : running) {
             sum += process == null ? 0 : cpuNs(process);
@@ -71,7 +80,7 @@ final class Processes implements Nodes {
         try {
             final String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
             // after the name, which may hold spaces: state ppid ... utime stime
-            final String[] columns = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+            final String[] columns = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             return (Long.parseLong(columns[USER_COLUMN]) + Long.parseLong(columns[USER_COLUMN + 1])) * TICK_NS;
         } catch (IOException gone) {
             return 0;

@@ -26,6 +26,9 @@ final class Report {
 
     void print(PrintStream out, String surroundings) {
         out.println(surroundings);
+        if (plan.layout() == Layout.HOSTS) {
+            new HostsReport(plan, results).print(out);
+        }
         for (Layout layout : Layout.values()) {
             for (boolean forced : List.of(true, false)) {
                 for (int bytes : plan.sizes()) {
@@ -130,8 +133,8 @@ final class Report {
         }
     }
 
-    private static String ratio(double[] values, OptionalDouble base) {
-        return base.isPresent()
+    static String ratio(double[] values, OptionalDouble base) {
+        return base.isPresent() && values.length > 0
             ? String.format(Locale.ROOT, "%.2f", Results.median(values) / base.getAsDouble()) : "";
     }
 
@@ -139,7 +142,7 @@ final class Report {
         return Arrays.stream(values).max().orElse(0);
     }
 
-    private static String spread(double[] values, String format) {
+    static String spread(double[] values, String format) {
         return String.format(Locale.ROOT, "**" + format + "** (" + format + "-" + format + ")",
             Results.median(values), Arrays.stream(values).min().orElseThrow(), most(values));
     }

@@ -40,13 +40,21 @@ record Results(List<Cell> cells) {
 
     /** All repeats of one figure. */
     double[] values(Topic topic, Contender system, int load, String name) {
-        return cells.stream().filter(topic::covers).filter(cell -> cell.is("system", system) && cell.is("load", load))
-            .filter(cell -> cell.values().containsKey(name)).mapToDouble(cell -> cell.number(name)).toArray();
+        return values(cell -> topic.covers(cell) && cell.is("system", system) && cell.is("load", load), name);
+    }
+
+    /** One figure of all cells that pass the test and have it. */
+    double[] values(Predicate<Cell> test, String name) {
+        return cells.stream().filter(test).filter(cell -> cell.values().containsKey(name))
+            .mapToDouble(cell -> cell.number(name)).toArray();
     }
 
     /** The median of the repeats of one figure, if there are any. */
     OptionalDouble medianOf(Topic topic, Contender system, int load, String name) {
-        final double[] values = values(topic, system, load, name);
+        return medianOf(values(topic, system, load, name));
+    }
+
+    static OptionalDouble medianOf(double[] values) {
         return values.length == 0 ? OptionalDouble.empty() : OptionalDouble.of(median(values));
     }
 

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.balsa.benchmarks.hosts.Hosts;
+
 /**
  * Measures Balsa beside other engines: each system in a fresh JVM for each repeat, the systems in shuffled order within
  * a repeat, all with the same JVM options. {@code benchmarks/bin/rig} starts it.
@@ -28,6 +30,7 @@ public final class Rig {
         "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--enable-native-access=ALL-UNNAMED",
         "-XX:+IgnoreUnrecognizedVMOptions", "--sun-misc-unsafe-memory-access=allow");
     private static final int LONGEST_JOB_MINUTES = 10;
+    private static final int EX_UNAVAILABLE = 69;
     private static final int CLEAN_UP_MS = 5_000;
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
@@ -35,7 +38,7 @@ public final class Rig {
     private final List<String> args;
     private final Thread measuring = Thread.currentThread();
     private Process running;
-    private boolean ending;
+    private volatile boolean ending;
 
     private Rig(Plan plan, List<String> args) {
         this.plan = plan;
@@ -52,6 +55,12 @@ public final class Rig {
             System.exit(2);
             return;
         }
+        if (plan.layout() == Layout.HOSTS) {
+            Hosts.obstacle().ifPresent(obstacle -> {
+                System.err.println("rig: " + obstacle);
+                System.exit(EX_UNAVAILABLE);
+            });
+        }
         Files.createDirectories(plan.dir());
         final String surroundings = Surroundings.describe(plan);
         final Rig rig = new Rig(plan, Arrays.asList(args));
@@ -62,22 +71,24 @@ public final class Rig {
         System.err.println("rig: wrote " + new Written(plan, results, surroundings).toFiles());
     }
 
-    /** One process: a system in one layout and durability, its loads or its failovers. */
-    private record Job(Contender system, Layout layout, boolean forced, int kills) {
+    /** One process: a system in one layout and durability, with the options that say what it measures. */
+    private record Job(Contender system, Layout layout, boolean forced, List<String> options) {
         @Override
         public String toString() {
-            return system + ", " + layout + ", " + Plan.durability(forced) + (kills > 0 ? ", kills" : "");
+            return system + ", " + layout + ", " + Plan.durability(forced)
+                + (options.isEmpty() ? "" : ", " + String.join(" ", options));
         }
     }
 
     private List<Cell> measureAll() throws IOException, InterruptedException {
         final List<Cell> cells = new ArrayList<>();
         final Random order = new Random();
-        for (int repeat = 1; repeat <= plan.repeats(); repeat++) {
+        final int starts = plan.layout() == Layout.HOSTS ? 1 : plan.repeats();
+        for (int repeat = 1; repeat <= starts; repeat++) {
             final List<Job> jobs = jobs(repeat == 1);
             Collections.shuffle(jobs, order);
-            for (int i = 0; i < jobs.size(); i++) {
-                System.err.printf(Locale.ROOT, "repeat %d of %d, %d of %d: %s%n", repeat, plan.repeats(), i + 1,
+            for (int i = 0; i < jobs.size() && !ending; i++) {
+                System.err.printf(Locale.ROOT, "start %d of %d, %d of %d: %s%n", repeat, starts, i + 1,
                     jobs.size(), jobs.get(i));
                 cells.addAll(measure(jobs.get(i)));
             }
@@ -94,13 +105,15 @@ public final class Rig {
             }
             for (Layout layout : plan.layouts()) {
                 for (boolean forced : plan.durable()) {
-                    if (system.can(layout, forced)) {
-                        jobs.add(new Job(system, layout, forced, 0));
+                    if (layout == Layout.HOSTS) {
+                        plan.hosts().narrowed(system).forEach(more -> jobs.add(new Job(system, layout, forced, more)));
+                    } else if (system.can(layout, forced)) {
+                        jobs.add(new Job(system, layout, forced, List.of()));
                     }
                 }
             }
             if (first && plan.kills() > 0 && system.can(Layout.PROCESSES, true)) {
-                jobs.add(new Job(system, Layout.PROCESSES, true, plan.kills()));
+                jobs.add(new Job(system, Layout.PROCESSES, true, List.of("--kills", String.valueOf(plan.kills()))));
             }
         }
         return jobs;
@@ -114,7 +127,9 @@ public final class Rig {
         final List<Cell> cells = new ArrayList<>();
         try {
             final Process process = start(command(job, scratch, memory));
-            CompletableFuture.delayedExecutor(LONGEST_JOB_MINUTES, TimeUnit.MINUTES).execute(() -> end(process));
+            final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
+            CompletableFuture.delayedExecutor(parts * LONGEST_JOB_MINUTES, TimeUnit.MINUTES)
+                .execute(() -> end(process));
             try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (line.startsWith(Cell.PREFIX)) {
@@ -165,6 +180,10 @@ public final class Rig {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
+        if (job.layout() == Layout.HOSTS) {
+            // The files of performance data are named by process ids, which isolated processes count anew.
+            command.addAll(List.of("-D" + Ports.HOSTS_PROPERTY + "=true", "-XX:+PerfDisableSharedMem"));
+        }
         command.addAll(plan.jvmOptions());
         command.addAll(List.of("-Djava.io.tmpdir=" + scratch, "-Drig.etcd=" + System.getProperty("rig.etcd", ""),
             "-Drig.balsa=" + System.getProperty("rig.balsa", ""),
@@ -172,11 +191,15 @@ public final class Rig {
             System.getProperty(job.system().isPeer() ? "rig.peers" : "rig.own"), Measure.class.getName(),
             scratch.toString(), memory.toString()));
         command.addAll(Plan.narrowed(args, job.system(), job.layout(), job.forced()));
-        command.addAll(List.of("--kills", String.valueOf(job.kills())));
-        return command;
+        command.addAll(List.of("--kills", "0"));
+        command.addAll(job.options());
+        return job.layout() == Layout.HOSTS ? Hosts.isolated(command) : command;
     }
 
-    private static void delete(Path tree) throws IOException {
+    static void delete(Path tree) throws IOException {
+        if (Files.notExists(tree)) {
+            return;
+        }
         final List<Path> all;
         try (Stream<Path> files = Files.walk(tree)) {
             all = files.sorted(Comparator.reverseOrder()).toList();

@@ -10,18 +10,23 @@ import java.util.List;
  * @param memory        on a file system in memory
  * @param forced        every commit forced to disk on a majority before its answer
  * @param shortTimeouts elections after 150 to 300 ms, or as near to that as the system allows; else its defaults
+ * @param snapshots     whether a member can take snapshots, and keeps no log behind them; chosen at each of its starts
  */
-record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts) {
+record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts, boolean snapshots) {
     /** How many arguments it is. */
     static final int ARGUMENTS = 4;
 
     static Setting parse(List<String> arguments) {
         return new Setting(Path.of(arguments.get(0)), Path.of(arguments.get(1)),
-            Boolean.parseBoolean(arguments.get(2)), Boolean.parseBoolean(arguments.get(3)));
+            Boolean.parseBoolean(arguments.get(2)), Boolean.parseBoolean(arguments.get(3)), false);
     }
 
     List<String> arguments() {
         return List.of(dir.toString(), memory.toString(), String.valueOf(forced), String.valueOf(shortTimeouts));
+    }
+
+    Setting withSnapshots() {
+        return new Setting(dir, memory, forced, shortTimeouts, true);
     }
 
     Path home(int id) {

@@ -1,7 +1,13 @@
 package io.balsa.benchmarks.rig;
 
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 import org.agrona.DirectBuffer;
 
@@ -26,6 +32,34 @@ final class SmallMap {
         final byte[] place = place(command.getLong(offset, ByteOrder.BIG_ENDIAN), length);
         command.getBytes(offset, place, 0, length);
         return ++count;
+    }
+
+    /** Returns a map with the same content, which later commands leave alone. */
+    SmallMap copy() {
+        final SmallMap copy = new SmallMap();
+        Arrays.setAll(copy.values, row -> values[row] == null ? null : values[row].clone());
+        copy.count = count;
+        return copy;
+    }
+
+    void writeTo(OutputStream stream) throws IOException {
+        final DataOutputStream out = new DataOutputStream(stream);
+        out.writeLong(count);
+        for (byte[] value : values) {
+            out.writeInt(value == null ? 0 : value.length);
+            if (value != null) {
+                out.write(value);
+            }
+        }
+    }
+
+    /** Replaces the content by what {@link #writeTo} wrote. */
+    void readFrom(InputStream stream) throws IOException {
+        final DataInputStream in = new DataInputStream(stream);
+        count = in.readLong();
+        for (int row = 0; row < values.length; row++) {
+            in.readFully(place(row, in.readInt()));
+        }
     }
 
     private byte[] place(long key, int length) {

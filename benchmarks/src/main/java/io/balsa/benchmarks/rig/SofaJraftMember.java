@@ -1,6 +1,12 @@
 package io.balsa.benchmarks.rig;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
@@ -8,43 +14,59 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import com.alipay.sofa.jraft.closure.SynchronizedClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.log.RocksDBSegmentLogStorage;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 
-/** A node of SOFAJRaft: segment log, pipelined replication, ReadIndex reads; all but the log are its defaults. */
+/** A node of SOFAJRaft: segment log, pipelined replication, ReadIndex reads; larger buffers between hosts. */
 final class SofaJraftMember implements Member {
     private static final byte[] NO_CONTEXT = new byte[0];
+    private static final String SNAPSHOT_FILE = "map";
+    /** A follower fetches one piece of a snapshot in each round trip; the default is 128 KiB. */
+    private static final int SNAPSHOT_PIECE_BYTES = 8 << 20;
+    /** A connection refuses requests while it holds more than this; the default is 512 KiB. */
+    private static final int WRITE_BUFFER_BYTES = 64 << 20;
 
+    private final Replica replica = new Replica();
     private final Answers answers;
     private final RaftGroupService service;
     private final Node node;
 
     SofaJraftMember(int id, Setting setting, Answers answers) {
         this.answers = answers;
+        if (Ports.ON_HOSTS) {
+            System.setProperty("bolt.channel_write_buf_low_water_mark", String.valueOf(WRITE_BUFFER_BYTES / 2));
+            System.setProperty("bolt.channel_write_buf_high_water_mark", String.valueOf(WRITE_BUFFER_BYTES));
+            // The buffer for a piece is copied each time it grows by this much; the default is 1 KiB.
+            System.setProperty("jraft.byte_buf.size", String.valueOf(SNAPSHOT_PIECE_BYTES));
+        }
         setting.home(id).toFile().mkdirs();
         service = new RaftGroupService("rig", peer(id), options(id, setting));
         node = service.start();
     }
 
     private static PeerId peer(int id) {
-        return new PeerId("127.0.0.1", Ports.of(id, 0));
+        return new PeerId(Ports.host(id), Ports.of(id, 0));
     }
 
-    private static NodeOptions options(int id, Setting setting) {
+    private NodeOptions options(int id, Setting setting) {
         final Configuration members = new Configuration();
         for (int member = 0; member < Subject.NODES; member++) {
             members.addPeer(peer(member));
         }
         final NodeOptions options = new NodeOptions();
         options.setInitialConf(members);
-        options.setFsm(new Replica());
+        options.setFsm(replica);
         options.setLogUri(setting.home(id).resolve("log").toString());
         options.setRaftMetaUri(setting.home(id).resolve("meta").toString());
         options.setDisableCli(true);
@@ -55,6 +77,10 @@ final class SofaJraftMember implements Member {
         if (setting.shortTimeouts()) {
             options.setElectionTimeoutMs(150);
             raft.setMaxElectionDelayMs(150);
+        }
+        if (setting.snapshots()) {
+            options.setSnapshotUri(setting.home(id).resolve("snapshots").toString());
+            raft.setMaxByteCountPerRpc(SNAPSHOT_PIECE_BYTES);
         }
         return options;
     }
@@ -90,8 +116,34 @@ final class SofaJraftMember implements Member {
     }
 
     @Override
+    public Progress progress() {
+        return new Progress(node.isLeader(), replica.termLed, node.getLastAppliedLogIndex());
+    }
+
+    /** Takes two snapshots, because SOFAJRaft keeps the log since the last but one. */
+    @Override
+    public void compact() throws InterruptedException {
+        await(node::snapshot);
+        await(done -> node.apply(new Task(ByteBuffer.allocate(Long.BYTES), done)));
+        await(node::snapshot);
+    }
+
+    private static void await(Consumer<Closure> operation) throws InterruptedException {
+        final SynchronizedClosure done = new SynchronizedClosure();
+        operation.accept(done);
+        if (!done.await().isOk()) {
+            throw new IllegalStateException(done.getStatus().toString());
+        }
+    }
+
+    @Override
     public void close() {
         service.shutdown();
+        try {
+            service.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static final class SegmentLog extends DefaultJRaftServiceFactory {
@@ -103,6 +155,13 @@ final class SofaJraftMember implements Member {
 
     private static final class Replica extends StateMachineAdapter {
         private final SmallMap map = new SmallMap();
+        /** Stands in for the current term, which a node keeps to itself. */
+        private volatile long termLed;
+
+        @Override
+        public void onLeaderStart(long term) {
+            termLed = term;
+        }
 
         @Override
         public void onApply(Iterator entries) {
@@ -113,6 +172,29 @@ final class SofaJraftMember implements Member {
                     done.run(Status.OK());
                 }
                 entries.next();
+            }
+        }
+
+        @Override
+        public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+            try (OutputStream out = Files.newOutputStream(Path.of(writer.getPath(), SNAPSHOT_FILE))) {
+                map.writeTo(out);
+            } catch (IOException e) {
+                done.run(new Status(RaftError.EIO, "%s", e));
+                return;
+            }
+            writer.addFile(SNAPSHOT_FILE);
+            done.run(Status.OK());
+        }
+
+        @Override
+        public boolean onSnapshotLoad(SnapshotReader reader) {
+            try (InputStream in = Files.newInputStream(Path.of(reader.getPath(), SNAPSHOT_FILE))) {
+                map.readFrom(in);
+                return true;
+            } catch (IOException e) {
+                System.err.println("SOFAJRaft: cannot read its snapshot: " + e);
+                return false;
             }
         }
     }

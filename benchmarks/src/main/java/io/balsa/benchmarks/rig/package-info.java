@@ -6,7 +6,7 @@
  * option          meaning                                                         default
  * --systems       files, udp (the floors), balsa, sealed (with a cluster key),    all that are installed
  *                 jgroups, aeron, sofajraft, ratis, etcd, redis
- * --layout        jvm; processes; sockets (servers as users start them)           jvm
+ * --layout        jvm; processes; sockets (servers as users start them); hosts    jvm
  * --durability    forced; memory                                                  forced
  * --outstanding   operations under way (closed loop); at sockets, connections     1,16,64,256,1024
  * --rates         operations a second (open loop)                                 none
@@ -53,5 +53,51 @@
  *
  * <p>For failover, timeouts are 150 to 300 ms or the nearest that works: jgroups-raft has 300 for FD_ALL3 and 150 for
  * votes, Aeron Cluster 300, and etcd heartbeats of 30. All other runs use the default timeouts.
+ *
+ * <h2>Between hosts</h2>
+ * {@code rig --layout hosts} puts each node into a network namespace. {@link io.balsa.benchmarks.hosts} describes the
+ * link and what the machine needs; where something is missing, the rig names it and exits with status 69.
+ *
+ * <pre>
+ * option       meaning                                                            default
+ * --link       lan (1 Gbit/s); zones, regions20, regions80 (the same with a       all six
+ *              round trip of 2, 20, 80 ms); narrow (10 Mbit/s, 20 ms); lossy
+ *              (zones, 1 % each way); or parts: narrow+1%, 100mbit+20ms+256kib
+ * --systems    tcp (the limit), sealed, balsa (without a key), etcd, sofajraft    all but balsa
+ * --measures   small, large, pipelined, down, snapshot                            all; down where packets are lost
+ * --rmem-max   limits of socket buffers, wmem_max too: machine, or bytes. The     machine
+ *              first holds for all; each further one repeats Balsa's two rates
+ * --tcp        TCP's congestion control: cubic, bbr                               that of the machine
+ * --size       bytes of a small value                                             64
+ * --large      bytes of a large value                                             160 ms of the link, at most 1 MB
+ * --state      bytes of a snapshot                                                2 s of the link, at most 64 MB
+ * --repeats    how often each figure is taken, in one group                       3
+ * --seconds    for pipelined; a third for small and large, twice that for down    2
+ * --warmup     seconds for each of three loads                                    4
+ *
+ * rig --layout hosts --rmem-max machine,212992
+ * rig --layout hosts --link narrow+1% --systems tcp,sealed --measures pipelined
+ * </pre>
+ *
+ * <ul>
+ * <li>The JVMs of a system start and warm up once. Each link gets an empty group with new connections inside them, and
+ * each load settles before it is measured. The caller reaches the leader past the link, and sleeps while it waits.
+ * <li><b>small</b>, <b>large</b> and <b>down</b> write one value at a time; for down, a follower is stopped. The round
+ * trip is one byte over TCP and back. For the row "loopback" the kernel alone joins the same hosts.
+ * <li><b>pipelined</b> keeps enough values of 64 KB under way to fill the link. The payload counts once for each
+ * follower, and the time runs until both have applied it. Bytes sent are all IP packets of the leader, dropped ones
+ * included. The TCP stream runs equally long, until its last byte is answered.
+ * <li><b>snapshot</b> stops a follower, has the leader drop its log, and starts the follower again. The rate is taken
+ * between 5 and 95 % of the bytes that arrive; "back after" includes the start and the restore. Bytes sent are those
+ * addressed to that follower. TCP sends the same amount on a new connection. etcd's payload is its database file.
+ * <li>Elections are summed over settling and repeats: Balsa's new terms, SOFAJRaft's up to its last leader, and etcd's
+ * changes of leader.
+ * <li>A repeat fails with a refused write, 20 s without an answer, or a follower that stays behind for 30 s. The table
+ * gives the reason, and a new group goes on. The second failure ends that measure on that link.
+ * <li>Where the cores of nodes, link and caller add up to the machine's, they set the limit. All nodes also share one
+ * disk, which {@code --dir /dev/shm/rig} takes out.
+ * <li>Balsa has its defaults. etcd gets {@code --pre-vote}; SOFAJRaft gets write buffers of 64 MiB and snapshot pieces
+ * of 8 MiB. Only the groups of the measure snapshot are set to take snapshots and to drop their logs.
+ * </ul>
  */
 package io.balsa.benchmarks.rig;

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A caller, a gate and a member that answers at once, over a real connection. */
 final class GateTest {
@@ -48,15 +49,20 @@ final class GateTest {
     }
 
     private static final class ByThread implements Nodes {
-        private final Gate gate = new Gate();
-        private final Echo member = new Echo(gate);
+        private final Gate gate;
+        private final Echo member;
         private Thread serving;
+
+        ByThread(boolean sleeps) {
+            gate = new Gate(sleeps);
+            member = new Echo(gate);
+        }
 
         @Override
         public void start() {
             serving = Thread.ofPlatform().daemon().start(() -> {
                 try {
-                    gate.serve(Ports.of(NODE, Ports.GATE), member);
+                    gate.serve(NODE, member);
                 } catch (Exception interrupted) {
                     Thread.currentThread().interrupt();
                 }
@@ -69,10 +75,11 @@ final class GateTest {
         }
     }
 
-    @Test
-    void theCallerFindsTheLeaderAndEveryOperationIsAnsweredOnce() throws Exception {
-        final ByThread nodes = new ByThread();
-        try (GateSubject subject = new GateSubject(nodes)) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCallerFindsTheLeaderAndEveryOperationIsAnsweredOnce(boolean sleeps) throws Exception {
+        final ByThread nodes = new ByThread(sleeps);
+        try (GateSubject subject = new GateSubject(nodes, sleeps)) {
             final Caller caller = new Caller(subject);
             subject.start(caller);
             final Command[] commands = Command.all(100);
@@ -85,6 +92,11 @@ final class GateTest {
             assertTrue(written > 64, written + " writes");
             final long read = caller.closedLoop(subject::read, 64, TimeUnit.MILLISECONDS.toNanos(200)).getTotalCount();
             assertEquals(nodes.member.reads.get(), read);
+
+            final Command[] large = Command.some(9, 1_000_000);
+            caller.writeOnce(large, 8);
+            assertArrayEquals(large[8].bytes(), nodes.member.last.get());
         }
+        nodes.serving.join();
     }
 }

@@ -1,0 +1,111 @@
+package io.balsa.benchmarks.rig;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.benchmarks.hosts.Link;
+
+/** Measures one system on every link, and prints a cell for each repeat of each trial, also if it fails. */
+final class HostsMeasure {
+    /** Stands for the bypassed link, which gives the loopback figure. */
+    static final Link LOOPBACK = new Link("loopback", Long.MAX_VALUE, 0, 0, 0);
+
+    /** Failures take long, so a trial is given up after so many. */
+    private static final int MOST_FAILURES = 2;
+
+    private final Plan plan;
+    private final Trials trials;
+    private final Consumer<Cell> cells;
+
+    HostsMeasure(Plan plan, Trials trials, Consumer<Cell> cells) {
+        this.plan = plan;
+        this.trials = trials;
+        this.cells = cells;
+    }
+
+    /** Makes the hosts and measures the plan's first system. This process must be {@link Hosts#isolated}. */
+    static void run(Plan plan, Setting setting, Consumer<Cell> cells) throws IOException {
+        try (Hosts hosts = Hosts.create(Subject.NODES, setting.dir());
+             Trials trials = plan.systems().getFirst().trials(plan, hosts, setting)) {
+            hosts.connectCaller();
+            if (!plan.hosts().rmemMax().getFirst().equals(HostsPlan.MACHINE)) {
+                hosts.limitSocketBuffers(Integer.parseInt(plan.hosts().rmemMax().getFirst()));
+            }
+            if (!plan.hosts().tcp().isEmpty()) {
+                hosts.useCongestionControl(plan.hosts().tcp());
+            }
+            new HostsMeasure(plan, trials, cells).measureLinks(hosts);
+        }
+    }
+
+    private void measureLinks(Hosts hosts) throws IOException {
+        hosts.bypassLink();
+        warmUp();
+        // The JVMs keep getting faster, which matters most to the shortest round trips.
+        for (Link link : plan.hosts().links().stream().sorted(Comparator.comparingLong(Link::roundTripNs).reversed())
+            .toList()) {
+            hosts.use(link);
+            trials.reset();
+            plan.hosts().trials(link).forEach(trial -> measure(trial, link));
+        }
+        if (plan.hosts().has(Trial.SMALL)) {
+            hosts.bypassLink();
+            trials.reset();
+            measure(Trial.SMALL, LOOPBACK);
+        }
+    }
+
+    private void warmUp() {
+        for (int attempt = 1; attempt <= MOST_FAILURES; attempt++) {
+            try {
+                trials.warmUp();
+                return;
+            } catch (Exception e) {
+                System.err.println("rig: the warm-up failed (" + reason(e) + "): "
+                    + (attempt < MOST_FAILURES ? "it begins anew" : "the first figures may be cold"));
+            }
+        }
+    }
+
+    /** Measures all repeats of a trial. After a failure the system begins anew. */
+    void measure(Trial trial, Link link) {
+        if (!plan.systems().getFirst().has(trial)) {
+            return;
+        }
+        final long startNs = System.nanoTime();
+        boolean prepared = false;
+        int failures = 0;
+        for (int repeat = 0; repeat < plan.repeats() && failures < MOST_FAILURES; repeat++) {
+            final Map<String, String> circumstances = Cell.circumstances(plan, trial, link);
+            final Map<String, Double> figures = new TreeMap<>();
+            try {
+                if (!prepared) {
+                    trials.prepare(trial, link);
+                    prepared = true;
+                }
+                figures.putAll(trials.measure(trial, link));
+            } catch (Exception e) {
+                circumstances.put("failure", reason(e));
+                failures++;
+                prepared = false;
+                trials.reset();
+            }
+            figures.put("elections", (double) trials.newTerms());
+            cells.accept(Cell.of(circumstances, figures));
+        }
+        System.err.printf(Locale.ROOT, "  %s, %s: %.0f s%s%n", link.name(), trial, (System.nanoTime() - startNs) / 1e9,
+            failures > 0 ? ", failed" : "");
+    }
+
+    private static String reason(Exception failure) {
+        final Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
+        return Objects.requireNonNullElse(cause.getMessage(), cause.toString()).replaceAll("[\\p{Cntrl}|]+", " ");
+    }
+}

@@ -1,0 +1,147 @@
+package io.balsa.benchmarks.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks real namespaces, by counts and by bounds that a busy machine cannot break. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class HostsTest {
+    private static final int PACKETS = 2000;
+    private static final int PACKET_BYTES = 1000;
+    private static final int HEADER_BYTES = 28;
+    private static final Optional<String> OBSTACLE = Hosts.obstacle();
+
+    private Hosts hosts;
+
+    /** Sends datagrams to host 1, or tells which receive buffer it is granted. */
+    static final class Probe {
+        private Probe() {
+        }
+
+        public static void main(String[] args) throws IOException {
+            try (DatagramSocket socket = new DatagramSocket()) {
+                socket.setReceiveBufferSize(1 << 20);
+                final byte[] payload = new byte[PACKET_BYTES - HEADER_BYTES];
+                final InetSocketAddress to = new InetSocketAddress(Hosts.address(1), 9);
+                for (int i = 0; i < Integer.parseInt(args[0]); i++) {
+                    socket.send(new DatagramPacket(payload, payload.length, to));
+                }
+                System.out.println(socket.getReceiveBufferSize());
+            }
+        }
+    }
+
+    @BeforeEach
+    void makeHosts(@TempDir Path scratch) throws IOException {
+        OBSTACLE.ifPresent(obstacle -> System.err.println("HostsTest is skipped: " + obstacle));
+        assumeTrue(OBSTACLE.isEmpty(), OBSTACLE::get);
+        hosts = Hosts.create(2, scratch);
+    }
+
+    @AfterEach
+    void removeHosts() {
+        if (hosts != null) {
+            hosts.close();
+        }
+    }
+
+    @Test
+    void tcpIsHeldToTheRoundTripAndTheRate() throws IOException {
+        hosts.use(Link.parse("8mbit+50ms+1000kib"));
+        try (TcpStream stream = new TcpStream(hosts)) {
+            stream.connect();
+            assertTrue(stream.send(1, Long.MAX_VALUE).ns() >= 50_000_000);
+            final TcpStream.Sent sent = stream.send(500_000, Long.MAX_VALUE);
+            assertEquals(500_000, sent.bytes());
+            assertTrue(sent.ns() >= 550_000_000, sent.toString());
+            assertTrue(hosts.traffic(1).delivered() > 500_000);
+        }
+    }
+
+    @Test
+    void everyByteIsCounted() throws Exception {
+        assertEquals(PACKETS, deliveredOver("lan+4000kib"));
+        assertEquals(PACKETS * PACKET_BYTES, hosts.traffic(0).sent());
+    }
+
+    @Test
+    void lossTakesItsShare() throws Exception {
+        assertEquals(0.75 * PACKETS, deliveredOver("25%+4000kib"), 140); // seven standard deviations
+    }
+
+    @Test
+    void aFullQueueDrops() throws Exception {
+        hosts.use(Link.parse("1mbit+8kib"));
+        final long startNs = System.nanoTime();
+        sendAll();
+        final long mostBytes = (System.nanoTime() - startNs) / 8_000 + (8 << 10);
+        hosts.use(Link.parse("lan+999999kib"));
+        try (TcpStream stream = new TcpStream(hosts)) {
+            stream.connect(); // its handshake arrives behind all that was queued
+        }
+        final long delivered = hosts.traffic(1).delivered();
+        assertTrue(delivered >= 8 * PACKET_BYTES && delivered <= mostBytes + PACKET_BYTES, delivered + " bytes");
+    }
+
+    @Test
+    void socketBuffersAreLimited() throws IOException {
+        hosts.limitSocketBuffers(50_000);
+        assertEquals("50000", probe(0));
+    }
+
+    @Test
+    void aHostHasNoRouteOut() throws IOException {
+        assertEquals("198.18.0.0/24 dev wire scope link", output("ip", "route"));
+    }
+
+    @Test
+    void theNamespacesGoWithTheHosts() throws IOException {
+        final String namespace = output("stat", "-L", "-c", "%i", "/proc/self/ns/net");
+        final List<String> listed = List.of("sh", "-c", "ls -l /proc/[0-9]*/ns/net | grep -qw " + namespace);
+        Child.run(listed, "");
+        hosts.close();
+        assertThrows(IOException.class, () -> Child.run(listed, ""));
+    }
+
+    private double deliveredOver(String link) throws Exception {
+        hosts.use(Link.parse(link + "+999999mbit")); // so fast that a packet is due as soon as it is counted
+        sendAll();
+        return (double) hosts.traffic(1).delivered() / PACKET_BYTES;
+    }
+
+    private void sendAll() throws IOException {
+        probe(PACKETS);
+        while (hosts.traffic(1).addressed() < PACKETS * PACKET_BYTES) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private String probe(int packets) throws IOException {
+        return output(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+            System.getProperty("java.class.path"), Probe.class.getName(), String.valueOf(packets));
+    }
+
+    private String output(String... command) throws IOException {
+        try (InputStream out = new ProcessBuilder(hosts.on(0, List.of(command))).start().getInputStream()) {
+            return new String(out.readAllBytes(), StandardCharsets.UTF_8).strip();
+        }
+    }
+}
