@@ -295,9 +295,12 @@
                     root = root.getParent();
                 }
                 ci = new File(root.getBasedir(), ".ci");
-                kept = new File(ci, "signatures/" + project.getArtifactId());
+                kept = false;
+                for (version : new File(ci, "signatures").listFiles()) {
+                    kept = kept || new File(version, project.getArtifactId()).exists();
+                }
                 project.getProperties().setProperty("ci.folder", ci.getPath());
-                project.getProperties().setProperty("signatures.skip", String.valueOf(!kept.exists()));
+                project.getProperties().setProperty("signatures.skip", String.valueOf(!kept));
                 // Sources and Javadoc are packed only where the jars are published, which keeps "mvn verify" quick.
                 published = session.getGoals().contains("install") || session.getGoals().contains("deploy");
                 internal = project.getProperties().containsKey("maven.install.skip");
@@ -449,22 +452,16 @@
             <configuration>
               <skip>${signatures.skip}</skip>
               <target>
-                <exec executable="sh" outputproperty="signatures.missing">
-                  <arg value="-c"/>
-                  <arg value="&quot;$0&quot; &quot;$@&quot; 2&gt;&amp;1 | sed -n -e '/^Class /,/^$/p' -e '/^Exception /p' -e '/^STATUS:Error/p' -e '/^Error: /p'"/>
+                <exec executable="sh" outputproperty="signatures.report" resultproperty="signatures.status">
+                  <arg value="${ci.folder}/signatures/check"/>
                   <arg value="${jdk.java}"/>
-                  <arg value="-cp"/>
-                  <arg value="${toString:maven.plugin.classpath}:${toString:maven.compile.classpath}"/>
-                  <arg value="com.sun.tdk.signaturetest.SignatureTest"/>
-                  <!-- classes are loaded, since the reader of class files trips over type annotations -->
-                  <arg line="-b -Mode bin -IgnoreJDKClasses -BootCP ${signatures.packages}"/>
-                  <arg value="-FileName"/>
-                  <arg value="${ci.folder}/signatures/${project.artifactId}"/>
-                  <arg value="-Classpath"/>
+                  <arg pathref="maven.plugin.classpath"/>
+                  <arg value="${project.artifactId}"/>
                   <arg pathref="maven.compile.classpath"/>
+                  <arg line="${signatures.packages}"/>
                 </exec>
-                <fail message="Programs that use this module would break. Keep the old signatures beside the new ones:${line.separator}${signatures.missing}">
-                  <condition><length string="${signatures.missing}" when="greater" length="0"/></condition>
+                <fail message="${signatures.report}">
+                  <condition><isfailure code="${signatures.status}"/></condition>
                 </fail>
               </target>
             </configuration>
