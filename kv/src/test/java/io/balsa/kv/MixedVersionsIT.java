@@ -10,18 +10,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,14 +33,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Processes of commit f1143fa, built from the history, and of today's version serve in one group, lead in turn, send
- * each other snapshots, and start on each other's directories, until the group is upgraded to formats that the former
- * version refuses.
+ * Processes of an earlier commit, built from the history, and of today's version serve in one group, lead in turn, send
+ * each other snapshots, and start on each other's directories. With f1143fa that lasts until the group is upgraded to
+ * formats that it refuses.
  */
 @Tag("processes")
 @Timeout(600)
 class MixedVersionsIT {
-    private static final String FORMER = "f1143fa";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String[] EAGER = {"--election-timeout", "300ms", "--heartbeat", "50ms"};
     private static final String[] PATIENT = {"--election-timeout", "3s", "--heartbeat", "50ms"};
@@ -46,20 +47,18 @@ class MixedVersionsIT {
     /** The nodes compare digests of their states every so many entries. */
     private static final int DIGEST_EVERY = 1_024;
 
-    private static Path former;
-
     @TempDir
     private Path dir;
+    private Path former;
     private ProcessCluster cluster;
     private final SortedMap<String, String> expected = new TreeMap<>();
     private String session;
     private int sequence;
 
-    @BeforeAll
-    static void buildTheFormerVersion() throws IOException, InterruptedException {
-        final Path built = Path.of("target", FORMER).toAbsolutePath();
+    private void buildTheFormerVersion(String commit) throws IOException, InterruptedException {
+        final Path built = Path.of("target", commit).toAbsolutePath();
         final ProcessBuilder build =
-            new ProcessBuilder("../.ci/formats/build-version", FORMER, built.toString()).inheritIO();
+            new ProcessBuilder("../.ci/formats/build-version", commit, built.toString()).inheritIO();
         build.environment().put("JAVA_HOME", System.getProperty("java.home"));
         assertEquals(0, build.start().waitFor(), "see above");
         try (Stream<Path> jars = Files.list(built.resolve("source/kv/target"))) {
@@ -71,6 +70,7 @@ class MixedVersionsIT {
     @ValueSource(strings = {"forced", "memory-quorum"})
     @DisplayName("a group goes over node by node and back, with each version leading, is upgraded, and loses nothing")
     void versionsServeInOneGroup(String durability) throws Exception {
+        buildTheFormerVersion("f1143fa");
         try (ProcessCluster started = new ProcessCluster(3, dir, "--durability", durability, "--log-segment", "16MiB",
             "--snapshot-every", "0", "--keep-log", "0")) {
             cluster = started;
@@ -118,11 +118,77 @@ class MixedVersionsIT {
     @Test
     @DisplayName("the former version refuses the directory of a node that is new to its group")
     void aNewcomersDirectoryIsRefused() throws Exception {
+        buildTheFormerVersion("f1143fa");
         try (ProcessCluster started = new ProcessCluster(1, dir)) {
             cluster = started;
             MmapStorage.format(cluster.nodeDir(0), new Identity(0xBA15A, 0, 1, Standing.JOINING));
             assertFormerDoesNotStart(0, "vote file with standing 4, which this program does not know");
         }
+    }
+
+    @ParameterizedTest(name = "with a cluster key: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("98f7ee6 and today's version exchange large values, snapshots, leadership and directories")
+    void levelTwoServesInOneGroup(boolean sealed) throws Exception {
+        buildTheFormerVersion("98f7ee6");
+        final List<String> options =
+            new ArrayList<>(List.of("--log-segment", "16MiB", "--snapshot-every", "0", "--keep-log", "0"));
+        if (sealed) {
+            ClusterKey.generate().write(dir.resolve("key"));
+            options.addAll(List.of("--cluster-key-file", dir.resolve("key").toString()));
+        }
+        try (ProcessCluster started = new ProcessCluster(3, dir, options.toArray(String[]::new))) {
+            cluster = started;
+            cluster.runs(0, former);
+            for (int node = 0; node < 3; node++) {
+                cluster.start(node, PATIENT);
+            }
+            for (int node = 0; node < 3; node++) {
+                cluster.awaitNumber(node, "level", 2, PATIENCE);
+            }
+            open();
+            leadsAndRebuilds(0, 1); // the former version, of which there is one
+
+            cluster.runs(2, former);
+            restart(2, PATIENT); // on a directory of today's
+            leadsAndRebuilds(1, 2); // today's, of which there is one
+
+            handOver(2);
+            cluster.runsTodays(0);
+            restart(0, PATIENT); // on a directory of the former version
+            writeThroughAll(2);
+        }
+    }
+
+    private void leadsAndRebuilds(int leader, int follower) throws Exception {
+        handOver(leader);
+        final ProcessCluster.Leader before = cluster.awaitLeader(PATIENCE);
+        final Random random = new Random(leader);
+        for (int node = 0; node < 3; node++) {
+            try (RespSocket client = new RespSocket(cluster.respPort(node))) {
+                for (final int length : List.of(1_200, 1_400, 2_000, 70_000, 1 << 20)) {
+                    final byte[] bytes = new byte[length / 2];
+                    random.nextBytes(bytes);
+                    final String key = length + "-via-" + node;
+                    expected.put(key, HexFormat.of().formatHex(bytes));
+                    assertEquals("+OK", client.ask("SET", key, expected.get(key)));
+                }
+            }
+        }
+        writeThroughAll(leader);
+        rebuild(follower);
+        for (int node = 0; node < 3; node++) {
+            try (RespSocket client = new RespSocket(cluster.respPort(node))) {
+                assertEquals("+OK", client.ask("READONLY")); // from the state of this node
+                assertHolds(node, client);
+            }
+        }
+        assertEquals(before, cluster.awaitLeader(PATIENCE), "it has sent the snapshot, in the same term");
+    }
+
+    private void handOver(int wanted) throws Exception {
+        final ProcessCluster.Ended moved = cluster.run("leader", "move", "" + wanted, "--cluster", respAddresses());
+        assertEquals(ExitStatus.OK, moved.status(), moved::output);
     }
 
     private void assertNoUpgrade(String reason) throws Exception {
@@ -208,6 +274,11 @@ class MixedVersionsIT {
     /** Restarts a node, has it lead, and writes and reads through every node. */
     private void leads(int wanted) throws Exception {
         elect(wanted);
+        writeThroughAll(wanted);
+        restart(wanted, PATIENT);
+    }
+
+    private void writeThroughAll(int wanted) throws IOException {
         final long nextDigest =
             (cluster.awaitNumber(wanted, "lastIndex", 1, PATIENCE) / DIGEST_EVERY + 1) * DIGEST_EVERY;
         for (int node = 0; node < 3; node++) {
@@ -222,7 +293,6 @@ class MixedVersionsIT {
         cluster.awaitNumber(wanted, "agreedIndex", nextDigest, PATIENCE);
         cluster.awaitText(wanted, "\"mismatch\":null", PATIENCE);
         assertEquals(wanted, cluster.awaitLeader(PATIENCE).node(), "it has led all the time");
-        restart(wanted, PATIENT);
     }
 
     private void write(RespSocket client, String name) throws IOException {
@@ -241,13 +311,15 @@ class MixedVersionsIT {
 
     private void assertHolds(int node) throws IOException {
         try (RespSocket client = new RespSocket(cluster.respPort(node))) {
-            final SortedMap<String, String> found = new TreeMap<>();
-            for (final Object key : (List<?>) client.ask("KEYS", "*")) {
-                if (!key.equals("zeros")) {
-                    found.put(key.toString(), client.ask("GET", key.toString()).toString());
-                }
-            }
-            assertEquals(expected, found, () -> "node " + node);
+            assertHolds(node, client);
+        }
+    }
+
+    private void assertHolds(int node, RespSocket client) throws IOException {
+        assertEquals(List.copyOf(expected.keySet()), ((List<?>) client.ask("KEYS", "*")).stream()
+            .map(Object::toString).filter(key -> !key.equals("zeros")).sorted().toList(), "node " + node);
+        for (final String key : expected.keySet()) {
+            assertTrue(expected.get(key).equals(client.ask("GET", key)), () -> key + " differs at node " + node);
         }
     }
 

@@ -29,18 +29,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Groups and a backup that commit f1143fa wrote open whole, and serve on. {@code .ci/formats/record} makes them again.
+ * Groups and a backup that older commits wrote open whole, and serve on. {@code .ci/formats/record} makes them again.
  */
 @Timeout(60)
+@ParameterizedClass
+@ValueSource(strings = {"f1143fa", "98f7ee6"})
 class RecordedStoreTest {
     private static final int NODES = 3;
     private static final Pattern VOTE = Pattern.compile("vote: .* term (\\d+) votedFor .*");
 
+    @Parameter
+    private String commit;
     @TempDir
     private Path dir;
 
@@ -138,8 +144,8 @@ class RecordedStoreTest {
         }
     }
 
-    private static InputStream resource(String name) {
-        return RecordedStoreTest.class.getResourceAsStream("/f1143fa/" + name);
+    private InputStream resource(String name) {
+        return RecordedStoreTest.class.getResourceAsStream("/" + commit + "/" + name);
     }
 
     private static SortedMap<Integer, String> members(int nodes) {

@@ -22,18 +22,24 @@ import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Directories that commit f1143fa wrote open whole, and serve on. {@code .ci/formats/record} makes them again. */
+/** Directories that older commits wrote open whole, and serve on. {@code .ci/formats/record} makes them again. */
+@ParameterizedClass
+@ValueSource(strings = {"f1143fa", "98f7ee6"})
 class RecordedDirectoriesTest {
+    @Parameter
+    private String commit;
     @TempDir
     private Path temp;
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream archive = RecordedDirectoriesTest.class.getResourceAsStream("/f1143fa/directories")) {
+        try (InputStream archive = RecordedDirectoriesTest.class.getResourceAsStream("/" + commit + "/directories")) {
             DirectoryArchive.unpack(archive, temp);
         }
     }

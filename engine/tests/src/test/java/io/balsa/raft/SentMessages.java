@@ -126,7 +126,7 @@ final class SentMessages {
         add("snapshot-result", result.limit());
     }
 
-    private static void address(EnvelopeEncoder envelope) {
+    static void address(EnvelopeEncoder envelope) {
         envelope.clusterId(0x0102_0304_0506_0708L).fromBoot(2L << 32 | 11).toBoot(3L << 32 | 12).from(4).to(5)
             .reserved(0);
     }

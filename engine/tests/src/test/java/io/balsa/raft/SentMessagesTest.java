@@ -9,20 +9,21 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Messages between nodes as commit f1143fa wrote them. {@code .ci/formats/record} makes them again. */
+/** Messages between nodes as earlier versions wrote them. {@code .ci/formats/record} makes them again. */
 class SentMessagesTest {
     private static final int HEADER = 8;
 
-    private final List<String> recorded = recorded();
+    private final List<String> recorded = Stream.concat(recorded("f1143fa"), recorded("98f7ee6")).toList();
 
-    private static List<String> recorded() {
-        try (InputStream lines = SentMessagesTest.class.getResourceAsStream("/f1143fa/messages.txt")) {
-            return new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+    private static Stream<String> recorded(String commit) {
+        try (InputStream lines = SentMessagesTest.class.getResourceAsStream("/" + commit + "/messages.txt")) {
+            return new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines();
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -31,10 +32,10 @@ class SentMessagesTest {
     @Test
     @DisplayName("each recorded message is read to the same values")
     void theyAreReadAsBefore() {
-        assertEquals(10, recorded.size());
+        assertEquals(10 + 7, recorded.size());
         for (final String line : recorded) {
             final String[] words = line.split(" ", 3);
-            final List<String> now = fields(SentMessages.read(new UnsafeBuffer(HexFormat.of().parseHex(words[1]))));
+            final List<String> now = fields(LevelTwoMessages.read(new UnsafeBuffer(HexFormat.of().parseHex(words[1]))));
             assertTrue(now.containsAll(fields(words[2])), () -> words[0] + ": " + words[2] + " is read as " + now);
         }
     }
@@ -49,9 +50,10 @@ class SentMessagesTest {
      * that which it knows.
      */
     @Test
-    @DisplayName("each message is written so that programs of that commit read the same values")
+    @DisplayName("each message is written so that programs of those commits read the same values")
     void theyAreWrittenSoThatFormerProgramsReadThem() {
-        final List<String> written = SentMessages.written();
+        final List<String> written =
+            Stream.concat(SentMessages.written().stream(), LevelTwoMessages.written().stream()).toList();
         assertEquals(recorded.size(), written.size());
         for (int i = 0; i < recorded.size(); i++) {
             final UnsafeBuffer before = bytes(recorded.get(i));

@@ -2,13 +2,20 @@ package io.balsa.kv.cli;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Keeps the command lines working that scripts of users hold: add a line with each new option, and remove none. */
 final class CommandLinesTest {
@@ -41,6 +48,12 @@ final class CommandLinesTest {
         "user set NAME --off",
         "user delete NAME",
         "init DIR",
+        "keygen FILE",
+        "import --from 127.0.0.1:6379",
+        "get KEY --reads leader",
+        "get KEY --reads anywhere",
+        "mget KEY KEY --reads 2s",
+        "scan --reads stale",
         "completion",
         "node --id 0 --resp-port 7400 --dir DIR --discover 127.0.0.1:7401 --config /dev/null --print-config",
         "leader move",
@@ -74,6 +87,29 @@ final class CommandLinesTest {
     })
     void staysValid(String line) {
         assertDoesNotThrow(() -> Main.commandLine(line.split(" ")).parseArgs(line.split(" ")));
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/98f7ee6/options.txt")
+    void keepsTheRecordedOptions(String line) {
+        CommandLine command = Main.commandLine();
+        for (final String word : line.substring("balsa ".length()).split(" ")) {
+            if (word.startsWith("-")) {
+                final OptionSpec option = command.getCommandSpec().optionsMap().get(word.split("=")[0]);
+                assertEquals(word.split("=")[1], option == null ? "gone" : option.arity().toString(), word);
+            } else {
+                command = command.getSubcommands().get(word);
+                assertNotNull(command, word);
+            }
+        }
+    }
+
+    @Test
+    void keepsTheRecordedSettingsAndExitStatuses() throws Exception {
+        final List<String> now = NodeNames.written();
+        for (final String line : Files.readAllLines(Path.of("src/test/resources/98f7ee6/settings.txt"))) {
+            assertTrue(now.contains(line), line);
+        }
     }
 
     @Test

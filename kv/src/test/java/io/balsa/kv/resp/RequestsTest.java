@@ -34,6 +34,13 @@ final class RequestsTest {
         "AUTH password", "AUTH user password", "HELLO 2 AUTH user password SETNAME name", "ACL SETUSER user on",
         "ACL DELUSER user user", "ACL GETUSER user", "ACL LIST", "ACL USERS", "ACL WHOAMI", "ACL CAT", "ACL GENPASS",
         "BALSA.KEY", "BALSA.KEY proof", "BALSA.AS 1 -5", "BALSA.USERS",
+        "BALSA.READS", "BALSA.READS LEADER", "BALSA.READS ANYWHERE", "BALSA.READS STALE", "BALSA.READS 2000",
+        "READONLY", "READWRITE", "BALSA.AGE", "BALSA.NODES", "BALSA.REVISION", "BALSA.REVISION key",
+        "BALSA.IF key 42 SET key value", "BALSA.TYPEDRANGE from 10 prefix", "BALSA.PACKED HGETALL key",
+        "BALSA.PACKED BALSA.DO 1 1 0 LPOP key", "MULTI", "EXEC", "DISCARD", "WATCH key key", "UNWATCH", "RESET",
+        "EVAL return 1 key value", "EVAL_RO return 0", "SCRIPT LOAD return", "SCRIPT EXISTS sha", "SCRIPT FLUSH",
+        "SCAN 0 TYPE hash", "CLIENT ID", "CLIENT GETNAME", "CLIENT REPLY SKIP", "CLIENT NO-EVICT on",
+        "CLIENT NO-TOUCH on", "CLIENT TRACKING off", "SENTINEL MYID", "SENTINEL SLAVES mymaster", "PUBSUB NUMPAT",
     })
     void staysValid(String line) {
         final List<byte[]> words =

@@ -1,15 +1,35 @@
 package io.balsa.mapreduce.cli;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Keeps the command lines working that scripts of users hold: add a line with each new option, and remove none. */
 final class CommandLinesTest {
     private static final String JOB = " wc --input FILE --input FILE --out DIR --reduces 10 --jar JAR --memory 256m "
         + "--split 64m --work DIR --lab --skip 1 --max-attempts 4 --task-timeout 10s --backups "
         + "--encoding windows-1252 -D NAME=VALUE";
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/98f7ee6/options.txt")
+    void keepsTheRecordedOptions(String line) {
+        CommandLine command = Main.commandLine();
+        for (final String word : line.substring("mr ".length()).split(" ")) {
+            if (word.startsWith("-")) {
+                final OptionSpec option = command.getCommandSpec().optionsMap().get(word.split("=")[0]);
+                assertEquals(word.split("=")[1], option == null ? "gone" : option.arity().toString(), word);
+            } else {
+                command = command.getSubcommands().get(word);
+                assertNotNull(command, word);
+            }
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {
@@ -21,6 +41,7 @@ final class CommandLinesTest {
             + "--lab --lease 10s",
         "worker --coordinators 127.0.0.1:7600,127.0.0.1:7601 --slots 2 --patience 10m --until-stdin-ends",
         "submit" + JOB + " --coordinators 127.0.0.1:7600 --slots 2 --wait --timeout 30s",
+        "keygen FILE",
         "status",
         "status JOB-ID --json --coordinators 127.0.0.1:7600 --timeout 10s",
         "cancel JOB-ID --coordinators 127.0.0.1:7600 --timeout 10s",

@@ -72,6 +72,7 @@ final class CoordinatorNodeTest {
              MonitorServer http = MonitorServer.open(HttpSettings.onPort(0)).serve(monitor, Access.OPEN)) {
             assertEquals(Answer.Heard.ACCEPTED, remote.ask(Play.submit(JOB, 3, 1, Play.RENEWED)).join());
 
+            assertTrue(get(http.url() + "metrics").contains("mapreduce_jobs{state=\"running\"} 1\n"));
             assertTrue(get(http.url() + "metrics").contains("mapreduce_tasks{phase=\"map\",state=\"waiting\"} 3\n"));
             assertTrue(get(http.url() + "state").contains("{\"name\":\"Map\",\"tasks\":3,\"done\":0,"));
         }

@@ -35,12 +35,17 @@ import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The directory of a coordinator that commit f1143fa wrote opens whole, and its job goes on. {@code .ci/formats/record}
+ * The directory of a coordinator of each older commit opens whole, and its job goes on. {@code .ci/formats/record}
  * makes it again.
  */
 @Timeout(60)
+@ParameterizedClass
+@ValueSource(strings = {"f1143fa", "98f7ee6"})
 class RecordedCoordinatorTest {
     private static final long DONE = 0xD0E;
     private static final long HALF = 0xB0B;
@@ -51,6 +56,8 @@ class RecordedCoordinatorTest {
     private static final Path OUT = Path.of("target/recorded-jobs/out");
     private static final Sums SUMS = new Sums(10, 20, 1, List.of("line 3"), Counters.of(Map.of("seen", 5L)));
 
+    @Parameter
+    private String commit;
     @TempDir
     private Path dir;
     private RemoteCoordination remote;
@@ -67,7 +74,7 @@ class RecordedCoordinatorTest {
     }
 
     private void bringToItsEnd() throws IOException {
-        try (InputStream archive = RecordedCoordinatorTest.class.getResourceAsStream("/f1143fa/coordinator")) {
+        try (InputStream archive = RecordedCoordinatorTest.class.getResourceAsStream("/" + commit + "/coordinator")) {
             DirectoryArchive.unpack(archive, dir);
         }
         final List<String> log = new ArrayList<>();

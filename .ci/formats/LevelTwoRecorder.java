@@ -1,0 +1,81 @@
+package io.balsa.kv;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.Change;
+
+/**
+ * Writes a group of level 2 with the version on the class path: {@code DIR RESOURCES}. Of four founders one is removed.
+ * Every type, expiries, a script, a transaction, a session and a user lie in a snapshot, and again in the log behind
+ * it. Node 0 then saves a backup, and all end as by {@code kill -9}.
+ */
+final class LevelTwoRecorder {
+    /** In the year 2200. */
+    private static final String EXPIRY = "7258118400000";
+    private static final List<String> WRITES = List.of("SET @:string text PXAT " + EXPIRY, "SET @:gone text PX 1",
+        "HSET @:hash a 1 b 2", "PEXPIREAT @:hash " + EXPIRY, "RPUSH @:list a b c", "SADD @:set a b c", "SPOP @:set",
+        "ZADD @:zset 1.5 a -inf b", "MULTI", "INCRBYFLOAT @:number 0.1", "LPOP @:list", "EXEC",
+        "EVAL return(redis.call('SET',KEYS[1],'lua')) 1 @:script", "ACL SETUSER @ on >example +@read ~*");
+    private static final List<String> READS = List.of("MGET @:string @:gone @:number @:script", "HGETALL @:hash",
+        "PEXPIRETIME @:string", "PEXPIRETIME @:hash", "LRANGE @:list 0 -1", "SMEMBERS @:set",
+        "ZRANGE @:zset 0 -1 WITHSCORES", "BALSA.REVISION @:zset", "GET @:once");
+
+    private LevelTwoRecorder() {
+    }
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        final Path dir = Path.of(arguments[0]).toAbsolutePath();
+        final Path resources = Path.of(arguments[1]);
+        try (LevelTwoGroup group = new LevelTwoGroup(4)) {
+            group.start(dir, true);
+            group.admin().change(Change.upgrade());
+            group.admin().change(Change.remove(3));
+            group.nodes.removeLast().close();
+            group.members.remove(3);
+
+            final RespSocket client = group.client(0);
+            final List<String> requests = write(client, "snapshot");
+            for (final int id : group.members.keySet()) {
+                ask(group.client(id), "SAVE");
+            }
+            requests.addAll(write(client, "log"));
+            Thread.sleep(2_000); // the monitors take a sample
+            Files.write(resources.resolve("names.txt"), group.names());
+
+            requests.addAll(List.of("DBSIZE", "ACL USERS", "AUTH snapshot example", "GET log:string", "SET a b"));
+            final List<String> replies = new ArrayList<>();
+            for (final String request : requests) {
+                replies.add(request + "\t" + client.ask(request.split(" ")));
+            }
+            Files.write(resources.resolve("level-2-replies.txt"), replies);
+            final String first = group.nodes.getFirst().respAddress();
+            Backup.save(dir.resolve("backup"), List.of(first), first, LevelTwoGroup.PATIENCE);
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    /** Returns the requests that show what was written. */
+    private static List<String> write(RespSocket client, String name) throws IOException {
+        for (final String request : WRITES) {
+            ask(client, request.replace(" @", " " + name));
+        }
+        final String once = "BALSA.DO " + ask(client, "BALSA.OPEN") + " 1 0 INCR " + name + ":once";
+        ask(client, once);
+        final List<String> requests = new ArrayList<>(List.of(once));
+        READS.forEach(request -> requests.add(request.replace("@", name)));
+        return requests;
+    }
+
+    private static String ask(RespSocket client, String request) throws IOException {
+        final String reply = client.ask(request.split(" ")).toString();
+        if (reply.startsWith("-")) {
+            throw new IllegalStateException(request + ": " + reply);
+        }
+        return reply;
+    }
+}

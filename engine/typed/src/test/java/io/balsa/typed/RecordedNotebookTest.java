@@ -1,0 +1,50 @@
+package io.balsa.typed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.node.BalsaNode;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.typed.Notebook.Entry;
+import io.balsa.typed.Notebook.Note;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the directory of a typed member of commit 98f7ee6, and writes the same CBOR. */
+class RecordedNotebookTest {
+    private static final Path RECORDED = Path.of("src/test/resources/98f7ee6");
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @Test
+    void valuesAreWrittenAsBefore() throws IOException {
+        assertEquals(Files.readAllLines(RECORDED.resolve("values.txt")), Notebook.written());
+    }
+
+    @Test
+    void valuesTimesAndSessionsComeBackFromSnapshotAndLog(@TempDir Path dir) throws IOException {
+        try (InputStream archive = Files.newInputStream(RECORDED.resolve("member"))) {
+            DirectoryArchive.unpack(archive, dir);
+        }
+        final Notebook book = new Notebook();
+        final List<Entry> expected = new ArrayList<>();
+        try (TypedNode<Note, Entry> node = TypedNode.start(BalsaNode.development(dir.resolve("0")), book)) {
+            for (final String line : Files.readAllLines(dir.resolve("sessions-and-times"))) {
+                final Note note = Notebook.NOTES.get(expected.size() % Notebook.NOTES.size());
+                expected.add(new Entry(Long.parseLong(line.split(" ")[1]), note));
+                final CommandId id = new CommandId(Long.parseLong(line.split(" ")[0]), 1);
+                assertEquals(expected.getLast(), node.submit(id, note, PATIENCE).orElseThrow(), "a kept reply");
+            }
+            assertEquals(2 * Notebook.NOTES.size(), expected.size());
+            expected.add(node.submit(new Note.Blank(), PATIENCE).orElseThrow());
+            assertEquals(expected, node.read(book::snapshot, PATIENCE).entries());
+        }
+    }
+}

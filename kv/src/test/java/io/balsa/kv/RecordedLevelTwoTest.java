@@ -1,0 +1,77 @@
+package io.balsa.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.testkit.DirectoryArchive;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens a group and a backup of commit 98f7ee6 that hold all types, expiries, sessions, users and changed members. */
+@Timeout(120)
+class RecordedLevelTwoTest {
+    private static final Path RECORDED = Path.of("src/test/resources/98f7ee6");
+
+    @TempDir
+    private Path dir;
+
+    @BeforeEach
+    void unpack() throws IOException {
+        try (InputStream archive = Files.newInputStream(RECORDED.resolve("level-2"))) {
+            DirectoryArchive.unpack(archive, dir);
+        }
+    }
+
+    @Test
+    void aKilledGroupGivesTheSameRepliesAndOffersTheSameNames() throws IOException {
+        try (LevelTwoGroup group = new LevelTwoGroup(3)) {
+            group.start(dir, false);
+            assertReplies(group, 1); // its snapshot is older than the backup, so it replays the log
+            assertEquals(List.of(0, 1, 2), group.nodes.get(1).status().members().membership().members().stream()
+                .map(Membership.Member::id).toList());
+
+            final Set<String> missing = new TreeSet<>(Files.readAllLines(RECORDED.resolve("names.txt")));
+            final long deadlineNs = System.nanoTime() + LevelTwoGroup.PATIENCE.toNanos();
+            while (!missing.isEmpty() && System.nanoTime() - deadlineNs < 0) { // the monitors sample at intervals
+                missing.removeAll(group.names());
+                LockSupport.parkNanos(50_000_000);
+            }
+            assertEquals(Set.of(), missing);
+        }
+    }
+
+    @Test
+    void aRestoredBackupGivesTheSameReplies() throws IOException {
+        try (LevelTwoGroup group = new LevelTwoGroup(1)) {
+            Backup.restore(dir.resolve("backup"), Map.of(0, dir.resolve("restored/0")), group.members, "restored");
+            group.start(dir.resolve("restored"), false);
+            assertReplies(group, 0);
+        }
+    }
+
+    private static void assertReplies(LevelTwoGroup group, int node) throws IOException {
+        final List<String> lines = Files.readAllLines(RECORDED.resolve("level-2-replies.txt"));
+        assertFalse(lines.isEmpty());
+        try (RespSocket client = group.client(node)) {
+            assertEquals("+OK", client.ask("READONLY"));
+            for (final String line : lines) {
+                final String request = line.split("\t")[0];
+                assertEquals(line, request + "\t" + client.ask(request.split(" ")));
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.balsa.kv.cli;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.aeron.ClusterKey;
+import io.balsa.node.ExitStatus;
+
+/**
+ * Lists the settings, variables and exit statuses of a node. {@code .ci/formats} compiles this class against commit
+ * 98f7ee6 as well, so it uses what both have.
+ */
+final class NodeNames {
+    private NodeNames() {
+    }
+
+    static List<String> written() throws IllegalAccessException {
+        final List<String> lines = new ArrayList<>();
+        NodeSettings.of(Main.commandLine().getSubcommands().get("node").getCommandSpec()).keySet()
+            .forEach(name -> lines.add("setting " + name));
+        List.of(NodeSettings.PREFIX + "*", ClusterKey.VARIABLE, ClusterKey.FILE_VARIABLE)
+            .forEach(name -> lines.add("variable " + name));
+        for (final Field status : ExitStatus.class.getFields()) {
+            lines.add("exit " + status.getName() + " " + status.get(null));
+        }
+        return lines;
+    }
+}
