@@ -30,12 +30,18 @@ import org.jspecify.annotations.NullMarked;
  *                      listens on all of its host and says nothing here is found at the address from which it speaks to
  *                      the others
  * @param clusterKey    seals every datagram; if empty, every host that reaches the ports is trusted
+ * @param mtu           the longest IP packet that this node sends to another host, 576 to 65535; longer ones cost less
+ *                      processor time, up to about 8 KiB. Every path to a peer must carry it
  */
 @NullMarked
 public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
                           Path directoryBase, Path dataDirectory, Optional<Profile> profile,
                           Optional<LinkFaults> faults, Optional<Endpoint> advertised,
-                          Optional<ClusterKey> clusterKey) {
+                          Optional<ClusterKey> clusterKey, int mtu) {
+    /** The MTU that every path of IPv6 has, and that tunnels and overlays keep to. */
+    public static final int DEFAULT_MTU = 1280;
+    private static final int LEAST_MTU = 576;
+    private static final int GREATEST_MTU = 65_535;
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int MAX_NODE_ID = 0xFFFF;
     private static final int MAX_PEERS = 62;
@@ -48,6 +54,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         require(!peers.containsKey(nodeId), "peers: node " + nodeId + " is this node, name only the others");
         require(peers.isEmpty() || (peers.firstKey() >= 0 && peers.lastKey() <= MAX_NODE_ID),
             "peers: node ids are 0 to 65535, not " + peers.keySet());
+        require(mtu >= LEAST_MTU && mtu <= GREATEST_MTU, "mtu: 576 to 65535 bytes, not " + mtu);
         requireTwoPorts("bind", bind);
         advertised.ifPresent(AeronConfig::requireReachable);
         final Set<Endpoint> taken = new HashSet<>(Set.of(bind, bind.forSnapshots()));
@@ -57,6 +64,14 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             require(taken.add(first) && taken.add(first.forSnapshots()), "peers: node " + peer.getKey() + " is at "
                 + first + ", and another node has that port or the next one already; each node takes two");
         }
+    }
+
+    /** Describes a node with the {@link #DEFAULT_MTU}. */
+    public AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
+                       Path directoryBase, Path dataDirectory, Optional<Profile> profile,
+                       Optional<LinkFaults> faults, Optional<Endpoint> advertised, Optional<ClusterKey> clusterKey) {
+        this(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults, advertised, clusterKey,
+            DEFAULT_MTU);
     }
 
     /** Describes a node that is found where it listens, and has no cluster key. */
@@ -98,7 +113,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         faults.ifPresent(builder::faults);
         advertised.ifPresent(builder::advertised);
         clusterKey.ifPresent(builder::clusterKey);
-        return builder;
+        return builder.mtu(mtu);
     }
 
     /** Shared memory where there is some ({@code /dev/shm}), the directory for temporary files elsewhere. */
@@ -166,6 +181,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         private Optional<LinkFaults> faults = Optional.empty();
         private Optional<Endpoint> advertised = Optional.empty();
         private Optional<ClusterKey> clusterKey = Optional.empty();
+        private int mtu = DEFAULT_MTU;
 
         private Builder(long clusterId, int nodeId, SortedMap<Integer, Endpoint> peers, Path dataDirectory,
                         Endpoint bind, Path directoryBase) {
@@ -202,6 +218,11 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
+        public Builder mtu(int mtu) {
+            this.mtu = mtu;
+            return this;
+        }
+
         /** By default the node is found where its members say that it is. */
         public Builder advertised(Endpoint advertised) {
             this.advertised = Optional.of(advertised);
@@ -215,7 +236,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
          */
         public AeronConfig build() {
             return new AeronConfig(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults,
-                advertised.filter(address -> !address.equals(bind)), clusterKey);
+                advertised.filter(address -> !address.equals(bind)), clusterKey, mtu);
         }
     }
 }

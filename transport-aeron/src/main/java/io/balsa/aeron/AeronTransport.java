@@ -45,6 +45,8 @@ public final class AeronTransport implements Transport {
     private final EmbeddedAeron.Tuning tuning;
     private final InetSocketAddress bound;
     private final String ownAddress;
+    /** Where peers know this node, if it listens on all addresses. */
+    private final Optional<InetSocketAddress> advertised;
     private final Gates gates;
     private final EmbeddedAeron aeron;
     private final NanoClock clock;
@@ -66,6 +68,7 @@ public final class AeronTransport implements Transport {
     private boolean incomplete = true;
     /** Whether some publication for snapshots may have to be given up. */
     private boolean sendsSnapshots;
+    private boolean changesTerms;
     private long nextRestNs;
     private long nextLookNs;
     private boolean closed;
@@ -84,12 +87,14 @@ public final class AeronTransport implements Transport {
             .forEach((id, endpoint) -> AddressLookup.ask(endpoint, names).ifPresent(address -> known.put(id, address)));
         final boolean loopback = tuning.isOnThisHost(bound.getAddress()) && known.size() == config.peers().size()
             && known.values().stream().allMatch(address -> tuning.isOnThisHost(address.getAddress()));
+        advertised = config.advertised().filter(own -> bound.getAddress().isAnyLocalAddress())
+            .flatMap(own -> AddressLookup.ask(own, names));
         ownAddress = OwnAddress.of(config, known.values());
         final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, known.values());
         unreachable.ifPresent(line -> GuardedLogger.of(AeronTransport.class).log(System.Logger.Level.WARNING, line));
         toldUnreachable = unreachable.isPresent();
-        final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, Profile.BULK.socketBuffer);
-        SocketBuffers.granted(config.bind().forSnapshots(), forSnapshots(bound), Profile.BULK.socketBuffer);
+        final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, SocketBuffers.WANTED);
+        SocketBuffers.granted(config.bind().forSnapshots(), forSnapshots(bound), SocketBuffers.WANTED);
         gates = new Gates(config.clusterKey(),
             new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers));
         gates.exposure(bound)
@@ -174,7 +179,7 @@ public final class AeronTransport implements Transport {
         }
         final Outbound outbound = peer.outbound(stream);
         final int outcome = outbound.offer(buffer, offset, length);
-        // A snapshot takes one datagram a turn, so that no burst of it stands between two control frames.
+        // On this host a snapshot takes one datagram a turn, so that no burst of it stands between two control frames.
         if (outcome == ACCEPTED && stream != SNAPSHOT) {
             offeredBytes += length + 2 * BufferPlan.DATA_HEADER;
         }
@@ -217,7 +222,19 @@ public final class AeronTransport implements Transport {
         if (sendsSnapshots) {
             restIfIdle(nowNs);
         }
-        return work;
+        return aeron.sockets().flows.leaveHost() ? work + fitTerms(nowNs) : work;
+    }
+
+    @Override
+    public long roundTripNs(int peer) {
+        final Peer known = peers.get(peer);
+        return known == null ? 0 : known.outbound(CONTROL).roundTripNs();
+    }
+
+    @Override
+    public long undeliveredBytes(int peer, int stream) {
+        final Peer known = peers.get(peer);
+        return known == null ? 0 : known.outbound(stream).undeliveredBytes();
     }
 
     @Override
@@ -286,7 +303,7 @@ public final class AeronTransport implements Transport {
     }
 
     private Peer add(int id, Endpoint endpoint, Optional<InetSocketAddress> known, long nowNs) {
-        final Peer peer = new Peer(id, endpoint, known, names, this::route, aeron.client(), counters, nowNs);
+        final Peer peer = new Peer(id, endpoint, known, names, this::route, aeron, counters, nowNs);
         peers.put(id, peer);
         peersInOrder.add(peer);
         return peer;
@@ -296,11 +313,12 @@ public final class AeronTransport implements Transport {
     private BufferPlan route(int id, InetSocketAddress address) {
         config.faults().ifPresent(rates -> rates.locate(id, List.of(address, forSnapshots(address))));
         if (!toldUnreachable) {
-            final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, List.of(address));
+            final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, List.of(address))
+                .or(() -> advertised.flatMap(own -> OwnAddress.secondAddress(own, address)));
             unreachable.ifPresent(EmbeddedAeron::warn);
             toldUnreachable = unreachable.isPresent();
         }
-        final BufferPlan sizes = tuning.isOnThisHost(address.getAddress()) ? plan : plan.offHost();
+        final BufferPlan sizes = tuning.isOnThisHost(address.getAddress()) ? plan : plan.offHost(config.mtu());
         final BufferPlan fitted = gates.fit(sizes);
         shortestDatagram = Math.min(shortestDatagram, fitted.controlMtu());
         return fitted;
@@ -333,6 +351,16 @@ public final class AeronTransport implements Transport {
             }
         }
         incomplete = missing;
+        return work;
+    }
+
+    private int fitTerms(long nowNs) {
+        int work = 0;
+        changesTerms = false;
+        for (int i = 0; i < peersInOrder.size(); i++) {
+            work += peersInOrder.get(i).fitTerms(nowNs);
+            changesTerms |= peersInOrder.get(i).isChangingTerms();
+        }
         return work;
     }
 
@@ -402,13 +430,13 @@ public final class AeronTransport implements Transport {
         @Override
         public void await(long timeoutNs) {
             if (offeredBytes == 0) {
-                aeron.bell().await(incomplete ? Math.min(timeoutNs, LOOK_FOR_PUBLICATION_NS) : timeoutNs);
+                aeron.await(incomplete || changesTerms ? Math.min(timeoutNs, LOOK_FOR_PUBLICATION_NS) : timeoutNs);
             }
         }
 
         @Override
         public void ring() {
-            aeron.bell().ring();
+            aeron.wake();
         }
     }
 

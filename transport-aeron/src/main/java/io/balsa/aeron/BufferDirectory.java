@@ -14,8 +14,12 @@ import java.util.function.ToLongFunction;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.IoUtil;
 
-/** Where the driver's files go: in memory if there is room, else on the node's own disk with a warning. */
-record BufferDirectory(Path path, BufferPlan plan, String description) {
+/**
+ * Where the driver's files go: in memory if there is room, else on the node's own disk with a warning.
+ *
+ * @param longestTerm the length to which terms may grow there
+ */
+record BufferDirectory(Path path, BufferPlan plan, int longestTerm, String description) {
     /** Where Aeron puts what it sends, and what it receives. */
     static final List<String> LOG_FOLDERS = List.of("publications", "images");
 
@@ -40,7 +44,7 @@ record BufferDirectory(Path path, BufferPlan plan, String description) {
         final Optional<BufferPlan> there =
             BufferPlan.choose(config.profile(), peers, freeInMemory, memory, sockets, loopback);
         if (there.isPresent()) {
-            return new BufferDirectory(inMemory, there.get(), there.get().describe() + ", in " + inMemory);
+            return of(config, inMemory, there.get(), freeInMemory, memory, "");
         }
         final Profile least = config.profile().orElse(Profile.SMALL);
         final BufferPlan plan = BufferPlan.of(least, peers, sockets, loopback);
@@ -51,8 +55,16 @@ record BufferDirectory(Path path, BufferPlan plan, String description) {
             throw new TransportException("no room for network buffers: " + shortage + ", and "
                 + config.dataDirectory() + " has " + BufferPlan.mebibytes(freeOnDisk) + "; free space in either");
         }
-        return new BufferDirectory(onDisk, plan, plan.describe() + ", in " + onDisk + "; WARNING: on disk and slower, "
-            + shortage + "; enlarge it (docker: --shm-size)");
+        return of(config, onDisk, plan, freeOnDisk, memory,
+            "; WARNING: on disk and slower, " + shortage + "; enlarge it (docker: --shm-size)");
+    }
+
+    private static BufferDirectory of(AeronConfig config, Path path, BufferPlan chosen, long free, long memory,
+                                      String warning) {
+        final BufferPlan plan = chosen.loopback() ? chosen : chosen.offHost(config.mtu());
+        return new BufferDirectory(path, plan,
+            plan.longestTerm(config.profile().isPresent(), config.peers().size(), free, memory),
+            plan.describe() + ", in " + path + warning);
     }
 
     /**
@@ -83,7 +95,7 @@ record BufferDirectory(Path path, BufferPlan plan, String description) {
         IoUtil.delete(directory.toFile(), true);
     }
 
-    private static long freeBytes(Path directory) {
+    static long freeBytes(Path directory) {
         try {
             Files.createDirectories(directory);
             return Files.getFileStore(directory).getUsableSpace();

@@ -1,5 +1,6 @@
 package io.balsa.aeron;
 
+import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
@@ -16,8 +17,8 @@ import java.util.Optional;
  * {@link #NEWCOMERS two peers more} than there are.
  *
  * @param appendTerm     length of one append term
- * @param receiverWindow how much one peer may have in flight towards us on the append stream; half the socket buffer,
- *                       since all peers and both streams share that, and the kernel counts its own overhead in it
+ * @param receiverWindow how much a peer without congestion control may have in flight on the append stream; half the
+ *                       socket buffer, which all peers and both streams share, and the kernel's overhead too
  * @param snapshotWindow the same on the snapshot stream, whose socket is its own
  * @param controlMtu     the longest datagram of the control stream
  * @param appendMtu      the longest datagram of the append stream
@@ -37,11 +38,14 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
     /** Aeron's message limit is an eighth of a term, and its datagram limit must not exceed that. */
     static final int CONTROL_MTU_ON_LOOPBACK = CONTROL_TERM / 8;
     static final int DATA_HEADER = 32;
-    /** One datagram on loopback; 6 elsewhere. */
+    /** One datagram on loopback; several elsewhere. */
     static final int MAX_CONTROL_FRAME = CONTROL_MTU_ON_LOOPBACK - DATA_HEADER;
 
-    /** Fits the 1500 bytes of an Ethernet frame through most tunnels, so that IP never fragments. */
-    private static final int MTU_OFF_HOST = 1408;
+    /** The headers of IPv6 and UDP. */
+    private static final int IP_AND_UDP = 48;
+    private static final int MTU_OFF_HOST = datagramFor(AeronConfig.DEFAULT_MTU);
+    /** Keeps a path busy between two cycles of the loop. More would only grow stale on a narrow one. */
+    private static final int UNSENT_OFF_HOST = 256 << 10;
     /** Commands 1, answers 1, counters 1 + 4, errors 4, loss report 1: the least that Aeron takes. */
     private static final long DRIVER_FILES = (12L << 20) + 4096;
     private static final int LOG_METADATA = 4096;
@@ -80,8 +84,9 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
         while (term > profile.minAppendTerm && total(profile, peers + NEWCOMERS, term) > profile.budget) {
             term >>= 1;
         }
-        final SocketBuffers sockets = new SocketBuffers(Math.min(granted.receive(), profile.socketBuffer),
-            Math.min(granted.send(), profile.socketBuffer));
+        final int wanted = loopback ? profile.socketBuffer : SocketBuffers.WANTED;
+        final SocketBuffers sockets =
+            new SocketBuffers(Math.min(granted.receive(), wanted), Math.min(granted.send(), wanted));
         final int window = Math.min(sockets.receive() / 2, term / 2);
         final int wholeFrame = Math.min(profile.maxAppendFrame + DATA_HEADER, term / 8);
         final boolean large = loopback && window >= 2 * wholeFrame && sockets.send() >= wholeFrame;
@@ -92,17 +97,45 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
             total(profile, peers + NEWCOMERS, term));
     }
 
-    /** The same with datagrams that reach another host, for a peer that came or moved there. */
-    BufferPlan offHost() {
-        return new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow, sockets, MTU_OFF_HOST, MTU_OFF_HOST,
-            MTU_OFF_HOST, false, total, grown);
+    /** Returns the same with datagrams that reach another host in IP packets of at most this length. */
+    BufferPlan offHost(int pathMtu) {
+        final int mtu = datagramFor(pathMtu);
+        return new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow, sockets, mtu, mtu, mtu, false, total,
+            grown);
     }
 
-    /** Shortens the datagrams that must fit an Ethernet frame by what is added to each; loopback has room to spare. */
+    /** Shortens the datagrams that must fit a path by what is added to each; loopback has room to spare. */
     BufferPlan leavingRoomFor(int overhead) {
-        final int mtu = MTU_OFF_HOST - overhead;
-        return controlMtu > MTU_OFF_HOST ? this : new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow,
-            sockets, mtu, mtu, mtu, loopback, total, grown);
+        final int mtu = controlMtu - overhead;
+        return loopback ? this : new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow, sockets, mtu, mtu,
+            mtu, false, total, grown);
+    }
+
+    /** Aeron's datagrams are multiples of its header. */
+    private static int datagramFor(int pathMtu) {
+        return Math.min(CONTROL_MTU_ON_LOOPBACK, (pathMtu - IP_AND_UDP) / DATA_HEADER * DATA_HEADER);
+    }
+
+    /**
+     * Returns the longest term to which logs may grow, so that two for each peer fit beside the planned ones.
+     *
+     * @param isAsked whether the profile was configured, and so its budget holds
+     */
+    int longestTerm(boolean isAsked, int peers, long free, long memory) {
+        final long allowed = isAsked ? profile.budget : memory / SHARE_ONCE_GROWN;
+        return TermLengths.fitting(Math.min(allowed, free) - grown, 2 * Math.max(peers, NEWCOMERS));
+    }
+
+    Channel controlChannel(InetSocketAddress to) {
+        return new Channel(to, CONTROL_TERM, loopback ? CONTROL_WINDOW : UNSENT_OFF_HOST, controlMtu);
+    }
+
+    Channel appendChannel(InetSocketAddress to) {
+        return new Channel(to, appendTerm, loopback ? receiverWindow : UNSENT_OFF_HOST, appendMtu);
+    }
+
+    Channel snapshotChannel(InetSocketAddress to) {
+        return new Channel(to, profile.snapshotTerm, loopback ? snapshotWindow : UNSENT_OFF_HOST, snapshotMtu);
     }
 
     int maxAppendFrame() {

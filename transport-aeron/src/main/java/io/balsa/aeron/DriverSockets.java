@@ -1,56 +1,89 @@
 package io.balsa.aeron;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
-import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.media.ReceiveChannelEndpoint;
-import io.aeron.driver.media.SendChannelEndpoint;
-import io.aeron.driver.media.UdpChannel;
-import org.agrona.concurrent.status.AtomicCounter;
 
-/** Puts a {@link Gate} before every socket that a media driver opens, and lets a {@link SocketBell} hear it. */
+/**
+ * Gives a media driver {@link SendingSocket}s and {@link ListeningSocket}s, and holds what they share. The driver moves
+ * one datagram a turn for each of them, so they tell when a batch of turns should go on.
+ */
 final class DriverSockets {
-    /** The driver reads one datagram a turn. Dropped ones must neither use that turn up nor prolong it without end. */
-    private static final int DROPS_PER_TURN = 64;
-
-    private final SocketBell bell;
-    private final Gates gates;
+    final SocketBell bell;
+    final Gates gates;
+    final Flows flows;
     private final Optional<LinkFaults> faults;
+    /** The hosts that are watched, and whether each has sent something since. */
+    private final Map<InetAddress, Boolean> heard = new HashMap<>();
+    private long batch;
+    private boolean hasMore;
 
     /**
      * Describes the sockets of one driver.
      *
      * @param faults datagrams that are lost on purpose, for tests
      */
-    DriverSockets(SocketBell bell, Gates gates, Optional<LinkFaults> faults) {
+    DriverSockets(SocketBell bell, Gates gates, Flows flows, Optional<LinkFaults> faults) {
         this.bell = bell;
         this.gates = gates;
+        this.flows = flows;
         this.faults = faults;
     }
 
     void installIn(MediaDriver.Context driver) {
-        driver.receiveChannelEndpointSupplier(Listening::new);
-        driver.sendChannelEndpointSupplier(Sending::new);
-        final long delayNs = driver.nakUnicastDelayNs();
-        driver.unicastFeedbackDelayGenerator(bell.heard(delayNs, delayNs * driver.nakUnicastRetryDelayRatio()));
+        driver.receiveChannelEndpointSupplier(
+            (channel, dispatcher, status, context) -> new ListeningSocket(this, channel, dispatcher, status, context));
+        driver.sendChannelEndpointSupplier(
+            (channel, status, context) -> new SendingSocket(this, channel, status, context));
+        // Asking more often is useless: a sender ignores a repeated NAK for this long.
+        driver.unicastFeedbackDelayGenerator(bell.nakDelays(driver.retransmitUnicastLingerNs()));
+        flows.installIn(driver);
     }
 
-    /** Returns the source of the next datagram that the gate admits, or null when there is no such datagram now. */
-    private static InetSocketAddress nextAdmitted(Function<ByteBuffer, InetSocketAddress> socket, Gate gate,
-                                                  ByteBuffer buffer) {
-        for (int i = 0; i < DROPS_PER_TURN; i++) {
-            final InetSocketAddress source = socket.apply(buffer);
-            if (source == null || gate.admit(buffer, source)) {
-                return source;
-            }
+    void beginBatch() {
+        batch++;
+    }
+
+    long batch() {
+        return batch;
+    }
+
+    /** Asks for another turn in this batch. */
+    void expectMore() {
+        hasMore = true;
+    }
+
+    /** Returns whether a socket has asked for another turn since the last call. */
+    boolean takeMore() {
+        final boolean had = hasMore;
+        hasMore = false;
+        return had;
+    }
+
+    boolean losesNext(InetSocketAddress to) {
+        return faults.isPresent() && faults.get().losesNext(to);
+    }
+
+    void onDatagram(InetSocketAddress source) {
+        if (!heard.isEmpty()) {
+            heard.replace(source.getAddress(), true);
         }
-        return null;
+    }
+
+    /** Returns whether this host has sent to a listening port since the last call, and watches it from now on. */
+    boolean takeHeard(InetAddress host) {
+        return Boolean.TRUE.equals(heard.put(host, false));
+    }
+
+    void unwatch(InetAddress host) {
+        heard.remove(host);
     }
 
     /** Sends a datagram, or returns 0. Aeron's own send keeps an error record for each address that it fails on. */
@@ -59,69 +92,6 @@ final class DriverSockets {
             return socket.send(datagram, to);
         } catch (IOException e) {
             return 0;
-        }
-    }
-
-    private final class Listening extends ReceiveChannelEndpoint {
-        private final Function<ByteBuffer, InetSocketAddress> socket = super::receive;
-        private final Gate gate;
-
-        Listening(UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status,
-                  MediaDriver.Context driver) {
-            super(channel, dispatcher, status, driver);
-            gate = gates.listeningAt(channel.remoteData(), super::sendTo,
-                (datagram, to) -> sendQuietly(sendDatagramChannel, datagram, to));
-        }
-
-        @Override
-        public void openChannel() {
-            super.openChannel();
-            bell.hear(receiveDatagramChannel);
-        }
-
-        @Override
-        public InetSocketAddress receive(ByteBuffer buffer) {
-            return nextAdmitted(socket, gate, buffer);
-        }
-
-        @Override
-        public int sendTo(ByteBuffer buffer, InetSocketAddress to) {
-            return gate.send(buffer, to);
-        }
-    }
-
-    private final class Sending extends SendChannelEndpoint {
-        private final Function<ByteBuffer, InetSocketAddress> socket = super::receive;
-        private final Gate gate;
-
-        Sending(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
-            super(channel, status, driver);
-            gate = gates.sendingTo(channel.remoteData(), this::write);
-        }
-
-        @Override
-        public void openChannel() {
-            super.openChannel();
-            bell.hear(receiveDatagramChannel);
-        }
-
-        @Override
-        public InetSocketAddress receive(ByteBuffer buffer) {
-            return nextAdmitted(socket, gate, buffer);
-        }
-
-        @Override
-        public int send(ByteBuffer buffer) {
-            return gate.send(buffer, connectAddress);
-        }
-
-        @Override
-        public int send(ByteBuffer buffer, InetSocketAddress to) {
-            throw new UnsupportedOperationException("Aeron's response channels would bypass the gate");
-        }
-
-        private int write(ByteBuffer datagram, InetSocketAddress to) {
-            return faults.isPresent() && faults.get().losesNext(to) ? datagram.remaining() : super.send(datagram);
         }
     }
 }

@@ -34,6 +34,12 @@ final class EmbeddedAeron implements AutoCloseable {
     private static final long PAUSE_SURVIVED_NS = TimeUnit.HOURS.toNanos(1);
     /** At most one datagram for each publication leaves in one turn, so a burst needs several. */
     private static final int MAX_TURNS = 16;
+    /** The same between hosts, where datagrams are short. */
+    private static final int MAX_TURNS_BETWEEN_HOSTS = 64;
+    /** A publication is connected for this long after a status message. */
+    static final long CONNECTION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A receiver drops a connection after this long without a datagram. */
+    static final long IMAGE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final BufferDirectory directory;
     private final MediaDriver driver;
@@ -41,16 +47,16 @@ final class EmbeddedAeron implements AutoCloseable {
     private final AgentInvoker driverInvoker;
     private final AgentInvoker clientInvoker;
     private final Errors errors;
-    private final SocketBell bell;
+    private final DriverSockets sockets;
     private final CachedNanoClock clock;
 
     private EmbeddedAeron(BufferDirectory directory, MediaDriver driver, Aeron client, Errors errors,
-                          SocketBell bell) {
+                          DriverSockets sockets) {
         this.directory = directory;
         this.driver = driver;
         this.client = client;
         this.errors = errors;
-        this.bell = bell;
+        this.sockets = sockets;
         clock = driver.context().senderCachedNanoClock();
         driverInvoker = driver.sharedAgentInvoker();
         clientInvoker = client.conductorAgentInvoker();
@@ -65,13 +71,16 @@ final class EmbeddedAeron implements AutoCloseable {
         MediaDriver driver = null;
         try {
             bell = new SocketBell();
-            new DriverSockets(bell, gates, faults).installIn(driverContext);
+            final DriverSockets sockets =
+                new DriverSockets(bell, gates, new Flows(tuning::isOnThisHost, directory.longestTerm()), faults);
+            sockets.installIn(driverContext);
             tuning.apply(driverContext, clientContext);
             driver = MediaDriver.launch(driverContext);
+            gates.follow(driverContext.nanoClock());
             directory.restrictToOwner();
             allocateLossReport(directory);
             clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
-            return new EmbeddedAeron(directory, driver, Aeron.connect(clientContext), errors, bell);
+            return new EmbeddedAeron(directory, driver, Aeron.connect(clientContext), errors, sockets);
         } catch (IOException | RuntimeException | InternalError e) {
             CloseHelper.quietCloseAll(driver, bell);
             directory.remove();
@@ -94,12 +103,14 @@ final class EmbeddedAeron implements AutoCloseable {
      */
     int invoke(boolean burst) {
         try {
+            sockets.beginBatch();
             int done = driverInvoker.invoke();
             int work = done + clientInvoker.invoke();
-            for (int turn = 1; burst && done > 0 && turn < MAX_TURNS; turn++) {
+            for (int turn = 1; goesOn(turn, burst && done > 0); turn++) {
                 done = driverInvoker.invoke();
                 work += done;
             }
+            work += sockets.flows.repair(clock.nanoTime());
             if (!driverInvoker.isRunning() || client.isClosed()) {
                 throw dead(errors.last());
             }
@@ -110,9 +121,22 @@ final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    /** Wakes whoever calls {@link #invoke}. */
-    SocketBell bell() {
-        return bell;
+    private boolean goesOn(int turn, boolean isInBurst) {
+        return sockets.takeMore() ? turn < MAX_TURNS_BETWEEN_HOSTS : isInBurst && turn < MAX_TURNS;
+    }
+
+    /** Sleeps until a datagram comes, a flow's timer is due, {@link #wake} is called, or the time runs out. */
+    void await(long timeoutNs) {
+        sockets.bell.await(Math.min(timeoutNs, sockets.flows.restNs(clock.nanoTime())));
+    }
+
+    /** Ends the sleep, or the next one. Any thread. */
+    void wake() {
+        sockets.bell.ring();
+    }
+
+    DriverSockets sockets() {
+        return sockets;
     }
 
     Errors errors() {
@@ -149,7 +173,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(client, driver, bell);
+        CloseHelper.quietCloseAll(client, driver, sockets.bell);
         directory.remove();
     }
 
@@ -183,8 +207,8 @@ final class EmbeddedAeron implements AutoCloseable {
             .spiesSimulateConnection(false)
             // Detecting failures is Raft's part. These only clean up after a peer, and bound how old a frame can be
             // that was buffered for a dead one; shorter, and a busy machine loses connections for nothing.
-            .publicationConnectionTimeoutNs(TimeUnit.SECONDS.toNanos(1))
-            .imageLivenessTimeoutNs(TimeUnit.SECONDS.toNanos(2))
+            .publicationConnectionTimeoutNs(CONNECTION_TIMEOUT_NS)
+            .imageLivenessTimeoutNs(IMAGE_TIMEOUT_NS)
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(100))
             .untetheredWindowLimitTimeoutNs(TimeUnit.SECONDS.toNanos(1))
             .untetheredRestingTimeoutNs(TimeUnit.SECONDS.toNanos(1))
@@ -229,7 +253,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
         void apply(MediaDriver.Context driver, Aeron.Context client);
 
-        /** Whether one long datagram gets there. */
+        /** Whether one long datagram gets there, without a network that needs congestion control. */
         default boolean isOnThisHost(InetAddress address) {
             return address.isLoopbackAddress();
         }

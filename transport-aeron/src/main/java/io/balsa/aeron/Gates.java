@@ -4,6 +4,8 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Optional;
 
+import org.agrona.concurrent.NanoClock;
+
 /** Makes the gate of each socket of one media driver, as the cluster key or its absence demands. */
 final class Gates {
     private final PortName.Directory ports;
@@ -11,15 +13,21 @@ final class Gates {
     private final boolean acceptsUnsealed;
     private final Drops drops;
     private final Optional<SealContext> context;
+    private NanoClock clock = System::nanoTime;
 
     Gates(Optional<ClusterKey> key, PortName.Directory ports) {
         this.ports = ports;
         sendsSealed = key.map(ClusterKey::sendsSealed).orElse(false);
         acceptsUnsealed = key.map(ClusterKey::acceptsUnsealed).orElse(true);
         drops = new Drops(key.map(ClusterKey::fingerprints).orElse(SealStatus.NONE.key()), EmbeddedAeron::warn);
-        context = key.map(present -> new SealContext(HandshakeKey.of(present), drops, System::nanoTime,
+        context = key.map(present -> new SealContext(HandshakeKey.of(present), drops, () -> clock.nanoTime(),
             new SecureRandom(), new Session.Scratch(), Session.KEY_BUDGET));
         context.ifPresent(SealContext::warmUp);
+    }
+
+    /** Makes the gates read the driver's clock; called before the first gate is made. */
+    void follow(NanoClock driverClock) {
+        clock = driverClock;
     }
 
     Gate sendingTo(InetSocketAddress address, Gate.Wire wire) {

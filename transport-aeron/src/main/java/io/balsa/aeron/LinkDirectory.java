@@ -1,7 +1,6 @@
 package io.balsa.aeron;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -34,6 +33,8 @@ final class LinkDirectory implements AutoCloseable {
     private static final String LOCK = ".lock";
     private static final Pattern NAME = Pattern.compile("(" + PREFIX + "\\d{1,18}-[0-9a-f]+)(" + LOCK + ")?");
     private static final SecureRandom RANDOM = new SecureRandom();
+    /** The memory for longer terms is shared out among this many peers. */
+    private static final int BUSY_PEERS = 16;
 
     private final Path folder;
     private final FileChannel lock;
@@ -69,11 +70,11 @@ final class LinkDirectory implements AutoCloseable {
     }
 
     /** Starts a driver in the folder. */
-    EmbeddedAeron launch(SocketBuffers sockets, InetSocketAddress address, Gates gates) {
-        final BufferPlan plan =
-            BufferPlan.of(Profile.SMALL, 0, sockets, address.getAddress().isLoopbackAddress());
-        return EmbeddedAeron.launch(Optional.empty(), gates, new BufferDirectory(folder, plan, plan.describe()),
-            (driver, client) -> driver.mtuLength(gates.fit(plan).controlMtu()));
+    EmbeddedAeron launch(BufferPlan plan, Gates gates, EmbeddedAeron.Tuning tuning) {
+        final int longestTerm = plan.longestTerm(false, BUSY_PEERS, BufferDirectory.freeBytes(folder.getParent()),
+            MemoryLimit.besideHeap());
+        return EmbeddedAeron.launch(Optional.empty(), gates,
+            new BufferDirectory(folder, plan, longestTerm, plan.describe()), tuning);
     }
 
     /** Gives the name up. The driver has ended, and has removed its folder. */

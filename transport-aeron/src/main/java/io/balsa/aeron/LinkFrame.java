@@ -50,6 +50,10 @@ final class LinkFrame {
         return buffer.getInt(offset + FLAGS, LITTLE_ENDIAN);
     }
 
+    static boolean begins(DirectBuffer frame) {
+        return (flags(frame, 0) & BEGIN) != 0;
+    }
+
     static int port(DirectBuffer buffer, int offset) {
         return buffer.getInt(offset + PORT, LITTLE_ENDIAN);
     }

@@ -1,6 +1,5 @@
 package io.balsa.aeron;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
@@ -16,12 +15,14 @@ final class LinkPeer {
 
     private final AddressLookup lookup;
     private final Outbound outbound;
+    private final BufferPlan plan;
     private final ArrayDeque<UnsafeBuffer> parts = new ArrayDeque<>();
     private long waitingSinceNs;
 
-    LinkPeer(AddressLookup lookup, Outbound outbound) {
+    LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan) {
         this.lookup = lookup;
         this.outbound = outbound;
+        this.plan = plan;
     }
 
     void add(long id, int kind, int ownPort, byte[] message, long nowNs) {
@@ -43,13 +44,16 @@ final class LinkPeer {
      * @return how much was done
      */
     int flush(long nowNs) {
-        lookup.poll(nowNs).ifPresent(address -> outbound.channel(channel(address), nowNs));
+        lookup.poll(nowNs).ifPresent(address -> outbound.channel(plan.controlChannel(address), nowNs));
         int work = outbound.open(nowNs);
         if (!parts.isEmpty()) {
             outbound.renewIfUnanswered(true, nowNs);
         }
         while (!parts.isEmpty()) {
             final UnsafeBuffer part = parts.peek();
+            if (awaitsLongerTerms(LinkFrame.begins(part), nowNs)) {
+                return work;
+            }
             if (outbound.offer(part, 0, part.capacity()) != Transport.ACCEPTED) {
                 if (!outbound.isAnswered()) {
                     lookup.again(nowNs);
@@ -63,17 +67,24 @@ final class LinkPeer {
             waitingSinceNs = nowNs;
             work++;
         }
+        outbound.fitTerms(0, true, nowNs);
         return work;
     }
 
-    private static String channel(InetSocketAddress address) {
-        return AeronTransport.channel(address) + "|term-length=" + BufferPlan.CONTROL_TERM + "|pub-wnd="
-            + BufferPlan.CONTROL_WINDOW;
+    /** The parts of a message share one session, so a long message gets its terms before it begins. */
+    private boolean awaitsLongerTerms(boolean begins, long nowNs) {
+        outbound.fitTerms((long) parts.size() * PART, begins, nowNs);
+        return begins && outbound.isPreparingTerms();
+    }
+
+    /** Returns whether more than one part is on its way to a peer that answers. */
+    boolean isTransferring() {
+        return outbound.undeliveredBytes() > PART;
     }
 
     /** Whether {@link #flush} has something to do soon though nothing is added. */
     boolean isWaiting() {
-        return !parts.isEmpty() || outbound.isMissing();
+        return !parts.isEmpty() || outbound.isMissing() || outbound.isChangingTerms();
     }
 
     /** Called now and then: gives the publication up when nothing was sent since the last call. */

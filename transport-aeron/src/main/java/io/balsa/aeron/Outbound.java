@@ -24,30 +24,38 @@ final class Outbound {
     private static final long ANSWERED = Long.MIN_VALUE;
 
     private final Aeron client;
+    private final Flows flows;
+    private final TermChange termChange;
     private final int streamId;
     private final boolean onDemand;
     private final FrameCounters counters;
-    private String channel;
+    private Channel channel;
     private long registrationId = NOT_ASKED;
     private long nextAtNs;
     private ExclusivePublication publication;
+    /** Null without a publication, and on this host. */
+    private SendFlow flow;
     private long unansweredSinceNs = ANSWERED;
     /** Whether a frame was offered since the last {@link #restIfIdle()}. */
     private boolean wanted;
 
     /**
+     * Describes a stream; {@link #open} makes its publication.
+     *
      * @param onDemand make the publication when a frame is offered, which is then refused: one that is open costs a
      *                 system call in every turn of the loop, and its log takes memory
      */
-    Outbound(Aeron client, int streamId, boolean onDemand, FrameCounters counters) {
-        this.client = client;
+    Outbound(EmbeddedAeron aeron, int streamId, boolean onDemand, FrameCounters counters) {
+        client = aeron.client();
+        flows = aeron.sockets().flows;
+        termChange = new TermChange(client, flows, streamId, aeron.nowNs());
         this.streamId = streamId;
         this.onDemand = onDemand;
         this.counters = counters;
     }
 
     /** Names the peer's channel; until then every frame is refused. Called again when the peer has moved. */
-    void channel(String channel, long nowNs) {
+    void channel(Channel channel, long nowNs) {
         this.channel = channel;
         nextAtNs = nowNs;
         cancelRequest();
@@ -61,8 +69,7 @@ final class Outbound {
         channel = null;
         cancelRequest();
         if (publication != null) {
-            publication.close();
-            publication = null;
+            release();
         }
     }
 
@@ -106,9 +113,8 @@ final class Outbound {
     /** Gives up a publication made on demand when no frame was offered since the last call. */
     void restIfIdle() {
         if (onDemand && publication != null) {
-            if (!wanted) {
-                publication.close();
-                publication = null;
+            if (!wanted && undeliveredBytes() == 0) {
+                release();
             }
             wanted = false;
         }
@@ -128,7 +134,7 @@ final class Outbound {
             if (nowNs - nextAtNs < 0) {
                 return 0;
             }
-            registrationId = client.asyncAddExclusivePublication(channel, streamId);
+            registrationId = client.asyncAddExclusivePublication(channel.uri(channel.term()), streamId);
             return 1;
         }
         try {
@@ -142,7 +148,48 @@ final class Outbound {
             return 0;
         }
         registrationId = NOT_ASKED;
+        flow = flows.sending(publication.sessionId());
         return 1;
+    }
+
+    /**
+     * Fits the length of the terms to the load, in several calls; see {@link TermChange}.
+     *
+     * @return how much was done
+     */
+    int fitTerms(long expectedBytes, boolean maySwitch, long nowNs) {
+        if (flow == null) {
+            return 0;
+        }
+        termChange.consider(channel, publication.termBufferLength(), flow, expectedBytes, nowNs);
+        if (!termChange.isUnderWay()) {
+            return 0;
+        }
+        publication = termChange.advance(publication, maySwitch, nowNs);
+        flow = flows.sending(publication.sessionId());
+        return termChange.isUnderWay() ? 0 : 1;
+    }
+
+    boolean isPreparingTerms() {
+        return termChange.isPreparing();
+    }
+
+    boolean isChangingTerms() {
+        return termChange.isUnderWay();
+    }
+
+    /** See {@link Transport#roundTripNs}. */
+    long roundTripNs() {
+        return flow == null ? 0 : flow.roundTrip().smoothedNs();
+    }
+
+    /** See {@link Transport#undeliveredBytes}. On this host, what has left has arrived. */
+    long undeliveredBytes() {
+        if (!isAnswered()) {
+            return 0;
+        }
+        final long delivered = flow == null ? publication.positionLimit() - channel.unsent() : flow.deliveredPosition();
+        return Math.max(0, publication.position() - Math.max(0, delivered)) + termChange.undeliveredBytes();
     }
 
     int offer(DirectBuffer buffer, int offset, int length) {
@@ -181,9 +228,15 @@ final class Outbound {
 
     /** {@link #open} makes another one. */
     private void reopen() {
-        publication.close();
-        publication = null;
+        release();
         unansweredSinceNs = ANSWERED;
         counters.reopened++;
+    }
+
+    private void release() {
+        termChange.cancel();
+        publication.close();
+        publication = null;
+        flow = null;
     }
 }

@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Collection;
 import java.util.Optional;
@@ -48,6 +49,28 @@ final class OwnAddress {
             : own.toString();
     }
 
+    /**
+     * Returns a line for the operator when a node that listens on all addresses is known by one of them, and answers
+     * this peer from another. Java cannot choose the source of a datagram. An address of another machine is a NAT's,
+     * which translates the answers too.
+     */
+    static Optional<String> secondAddress(InetSocketAddress advertised, InetSocketAddress peer) {
+        final InetAddress known = advertised.getAddress();
+        return towards(peer).filter(source -> !source.equals(known) && source.getClass() == known.getClass())
+            .filter(source -> known.isLoopbackAddress() ? source.isLoopbackAddress() : isLocal(known))
+            .map(source -> "this node is known as UDP " + text(advertised) + " and answers the peer at " + text(peer)
+                + " from " + source.getHostAddress() + ", so that peer drops the answers. Set AeronConfig.bind to "
+                + known.getHostAddress());
+    }
+
+    private static boolean isLocal(InetAddress address) {
+        try {
+            return NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
     /** The system chooses an address when a socket is connected; nothing is sent for that. */
     private static Optional<InetAddress> towards(InetSocketAddress peer) {
         try (DatagramSocket socket = new DatagramSocket()) {
@@ -63,7 +86,7 @@ final class OwnAddress {
         return from.isLoopbackAddress() && from.getClass() == loopback.getClass();
     }
 
-    private static String text(InetSocketAddress address) {
+    static String text(InetSocketAddress address) {
         final String host = address.getAddress().getHostAddress();
         return new Endpoint(host.equals(LOOPBACK_6) ? "::1" : host, address.getPort()).toString();
     }

@@ -3,7 +3,6 @@ package io.balsa.aeron;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-import io.aeron.Aeron;
 import io.balsa.raft.spi.Transport;
 
 /**
@@ -13,12 +12,15 @@ final class Peer {
     private final int id;
     private final AddressLookup.NameService names;
     private final Route route;
+    private final DriverSockets sockets;
     private final Outbound control;
     private final Outbound append;
     private final Outbound snapshot;
     private Endpoint endpoint;
     private AddressLookup lookup;
     private Optional<InetSocketAddress> address = Optional.empty();
+    /** Present for a peer on another host. */
+    private Optional<PortCheck> ports = Optional.empty();
     private boolean answered;
 
     /**
@@ -28,14 +30,15 @@ final class Peer {
      * @param known    the address, where somebody has asked for it just now
      */
     Peer(int id, Endpoint endpoint, Optional<InetSocketAddress> known, AddressLookup.NameService names, Route route,
-         Aeron client, FrameCounters counters, long nowNs) {
+         EmbeddedAeron aeron, FrameCounters counters, long nowNs) {
         this.id = id;
         this.endpoint = endpoint;
         this.names = names;
         this.route = route;
-        control = new Outbound(client, AeronTransport.CONTROL_STREAM_ID, false, counters);
-        append = new Outbound(client, AeronTransport.APPEND_STREAM_ID, false, counters);
-        snapshot = new Outbound(client, AeronTransport.SNAPSHOT_STREAM_ID, true, counters);
+        sockets = aeron.sockets();
+        control = new Outbound(aeron, AeronTransport.CONTROL_STREAM_ID, false, counters);
+        append = new Outbound(aeron, AeronTransport.APPEND_STREAM_ID, false, counters);
+        snapshot = new Outbound(aeron, AeronTransport.SNAPSHOT_STREAM_ID, true, counters);
         lookup = new AddressLookup(endpoint, names, known, nowNs);
         known.ifPresent(there -> locatedAt(there, nowNs));
     }
@@ -78,6 +81,15 @@ final class Peer {
         return control.open(nowNs) + append.open(nowNs) + snapshot.open(nowNs);
     }
 
+    /** Fits the terms of all streams to their load, and returns how much was done. */
+    int fitTerms(long nowNs) {
+        return control.fitTerms(0, true, nowNs) + append.fitTerms(0, true, nowNs) + snapshot.fitTerms(0, true, nowNs);
+    }
+
+    boolean isChangingTerms() {
+        return control.isChangingTerms() || append.isChangingTerms() || snapshot.isChangingTerms();
+    }
+
     boolean isMissing() {
         return control.isMissing() || append.isMissing() || snapshot.isMissing();
     }
@@ -100,12 +112,16 @@ final class Peer {
             lookup.againSoon(nowNs);
         }
         follow(nowNs);
+        if (ports.isPresent()) {
+            ports.get().check(control, snapshot, nowNs);
+        }
         control.renewIfUnanswered(true, nowNs); // its log is short
         append.renewIfUnanswered(wasAnswered && answered, nowNs);
         snapshot.renewIfUnanswered(wasAnswered && answered, nowNs);
     }
 
     void close() {
+        ports.ifPresent(PortCheck::close);
         control.close();
         append.close();
         snapshot.close();
@@ -121,10 +137,10 @@ final class Peer {
     private void locatedAt(InetSocketAddress there, long nowNs) {
         address = Optional.of(there);
         final BufferPlan plan = route.to(id, there);
-        control.channel(AeronTransport.channel(there) + "|term-length=" + BufferPlan.CONTROL_TERM + "|pub-wnd="
-            + BufferPlan.CONTROL_WINDOW + "|mtu=" + plan.controlMtu(), nowNs);
-        append.channel(AeronTransport.channel(there) + "|mtu=" + plan.appendMtu(), nowNs);
-        snapshot.channel(AeronTransport.channel(AeronTransport.forSnapshots(there)) + "|term-length="
-            + plan.snapshotTerm() + "|pub-wnd=" + plan.snapshotWindow() + "|mtu=" + plan.snapshotMtu(), nowNs);
+        control.channel(plan.controlChannel(there), nowNs);
+        append.channel(plan.appendChannel(there), nowNs);
+        snapshot.channel(plan.snapshotChannel(AeronTransport.forSnapshots(there)), nowNs);
+        ports.ifPresent(PortCheck::close);
+        ports = plan.loopback() ? Optional.empty() : Optional.of(new PortCheck(name(), there, sockets));
     }
 }

@@ -2,7 +2,10 @@ package io.balsa.aeron;
 
 import org.jspecify.annotations.NullMarked;
 
-/** How much shared memory the buffers of one node may take, and what that buys. */
+/**
+ * How much shared memory the buffers of one node may take, and what that buys. A node without a configured profile
+ * chooses one, and may exceed it while a long path to another host is under load.
+ */
 @NullMarked
 public enum Profile {
     /**
@@ -23,7 +26,7 @@ public enum Profile {
     final int maxAppendFrame;
     /** Short: all that is under way on this stream is handled between two frames of the others. */
     final int snapshotTerm;
-    /** What to ask the operating system for, as SO_RCVBUF and SO_SNDBUF. */
+    /** What to ask the operating system for, as SO_RCVBUF and SO_SNDBUF, when all members are on this host. */
     final int socketBuffer;
 
     Profile(int budget, int minAppendTerm, int maxAppendTerm, int maxAppendFrame, int snapshotTerm,

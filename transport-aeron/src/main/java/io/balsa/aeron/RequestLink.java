@@ -53,10 +53,13 @@ public final class RequestLink implements AutoCloseable {
     private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LOOK_AT_TIMEOUTS_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(30);
+    /** The longest pause between two parts of a transfer that goes on. */
+    private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int POLL_LIMIT = 64;
 
     private final LinkDirectory directory;
     private final Gates gates;
+    private final BufferPlan plan;
     private final EmbeddedAeron aeron;
     private final AddressLookup.NameService names;
     private final RequestHandler handler;
@@ -70,14 +73,17 @@ public final class RequestLink implements AutoCloseable {
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private long nextId = new SecureRandom().nextLong() >>> 1;
+    /** When a long message was last seen on its way. */
+    private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
     private volatile boolean running = true;
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
 
-    private RequestLink(LinkDirectory directory, Gates gates, EmbeddedAeron aeron, InetSocketAddress own,
-                        AddressLookup.NameService names, RequestHandler handler) {
+    private RequestLink(LinkDirectory directory, Gates gates, BufferPlan plan, EmbeddedAeron aeron,
+                        InetSocketAddress own, AddressLookup.NameService names, RequestHandler handler) {
         this.directory = directory;
         this.gates = gates;
+        this.plan = gates.fit(plan);
         this.aeron = aeron;
         this.names = names;
         this.handler = handler;
@@ -109,6 +115,11 @@ public final class RequestLink implements AutoCloseable {
 
     static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
                             AddressLookup.NameService names, RequestHandler handler) {
+        return open(host, port, base, key, names, EmbeddedAeron.Tuning.NONE, handler);
+    }
+
+    static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
+                            AddressLookup.NameService names, EmbeddedAeron.Tuning tuning, RequestHandler handler) {
         final Endpoint bind = port == ANY_PORT ? SocketBuffers.freePort(host) : new Endpoint(host, port);
         final InetAddress address = AddressLookup.ask(bind, names)
             .orElseThrow(() -> new TransportException(
@@ -117,21 +128,23 @@ public final class RequestLink implements AutoCloseable {
             .getAddress();
         // With port 0 the driver's own socket draws one: a number drawn here could be another's by then.
         final InetSocketAddress own = new InetSocketAddress(address, port);
-        final SocketBuffers sockets = SocketBuffers.granted(bind, own, Profile.SMALL.socketBuffer);
+        final BufferPlan plan = BufferPlan.of(Profile.SMALL, 0, SocketBuffers.granted(bind, own, SocketBuffers.WANTED),
+            tuning.isOnThisHost(address));
         final LinkDirectory directory = LinkDirectory.claim(base);
         try {
-            return open(directory, new Gates(key, PortName.Directory.OF_LINKS), sockets, own, names, handler);
+            return open(directory, new Gates(key, PortName.Directory.OF_LINKS), plan, own, names, tuning, handler);
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
         }
     }
 
-    private static RequestLink open(LinkDirectory directory, Gates gates, SocketBuffers sockets, InetSocketAddress own,
-                                    AddressLookup.NameService names, RequestHandler handler) {
-        final EmbeddedAeron aeron = directory.launch(sockets, own, gates);
+    private static RequestLink open(LinkDirectory directory, Gates gates, BufferPlan plan, InetSocketAddress own,
+                                    AddressLookup.NameService names, EmbeddedAeron.Tuning tuning,
+                                    RequestHandler handler) {
+        final EmbeddedAeron aeron = directory.launch(plan, gates, tuning);
         try {
-            final RequestLink link = new RequestLink(directory, gates, aeron, own, names, handler);
+            final RequestLink link = new RequestLink(directory, gates, plan, aeron, own, names, handler);
             link.thread.start();
             return link;
         } catch (RuntimeException | Error e) {
@@ -173,11 +186,19 @@ public final class RequestLink implements AutoCloseable {
         return answer;
     }
 
+    /**
+     * Returns whether a long message is on its way from or to this link. An answer may then be late because the path is
+     * narrow, and asking again would delay it further. Any thread.
+     */
+    public boolean isTransferring() {
+        return System.nanoTime() - transferredNs < TRANSFER_PAUSE_NS;
+    }
+
     /** Stops answering and asking; what waits for an answer is told so. */
     @Override
     public void close() {
         running = false;
-        aeron.bell().ring();
+        aeron.wake();
         if (Thread.currentThread() != thread) {
             Threads.join(thread);
         }
@@ -185,7 +206,7 @@ public final class RequestLink implements AutoCloseable {
 
     private void send(Outgoing message) {
         outgoing.add(message);
-        aeron.bell().ring();
+        aeron.wake();
     }
 
     private Subscription subscribe(String host, int port) {
@@ -252,7 +273,7 @@ public final class RequestLink implements AutoCloseable {
                 peers.values().removeIf(LinkPeer::restsIfIdle);
             }
             if (work == 0) {
-                aeron.bell().await(sleepNs(nowNs));
+                aeron.await(sleepNs(nowNs));
                 Thread.interrupted(); // with the mark no wait would last
             }
         }
@@ -285,6 +306,9 @@ public final class RequestLink implements AutoCloseable {
         for (final Map.Entry<Endpoint, LinkPeer> peer : peers.entrySet()) {
             try {
                 work += peer.getValue().flush(nowNs);
+                if (peer.getValue().isTransferring()) {
+                    transferredNs = nowNs;
+                }
             } catch (AeronException e) { // no room: this one peer is tried again in a while
                 aeron.errors().onRefused(peer.getKey().toString(), e);
             }
@@ -295,7 +319,7 @@ public final class RequestLink implements AutoCloseable {
     private LinkPeer peer(Endpoint whom) {
         return peers.computeIfAbsent(whom, endpoint -> new LinkPeer(
             new AddressLookup(endpoint, names, Optional.empty(), System.nanoTime()),
-            new Outbound(aeron.client(), STREAM_ID, true, counters)));
+            new Outbound(aeron, STREAM_ID, true, counters), plan));
     }
 
     private void expireQuestions(long nowNs) {
@@ -316,6 +340,9 @@ public final class RequestLink implements AutoCloseable {
             return; // not of ours
         }
         final int flags = LinkFrame.flags(buffer, offset);
+        if ((flags & LinkFrame.END) == 0) {
+            transferredNs = System.nanoTime();
+        }
         final LinkAssembly assembly = assemblies.computeIfAbsent(header.sessionId(),
             session -> new LinkAssembly(new Endpoint(sourceHost(header), LinkFrame.port(buffer, offset))));
         assembly.onPart(flags, buffer, offset + LinkFrame.HEADER, length - LinkFrame.HEADER)

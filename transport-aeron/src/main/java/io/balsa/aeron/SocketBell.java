@@ -20,11 +20,11 @@ import io.balsa.raft.spi.TransportException;
  */
 final class SocketBell implements Transport.Bell, AutoCloseable {
     private static final long MILLI_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** The driver notices in one turn that a delay is over, and asks in the next. */
-    private static final long TWO_TURNS_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final Selector selector;
-    private long askAgainNs = System.nanoTime() - TWO_TURNS_NS;
+    private long askAgainNs = System.nanoTime();
+    /** The driver notices in one turn that a delay is over, and asks in the next. */
+    private boolean isAboutToAsk;
 
     SocketBell() {
         try {
@@ -43,30 +43,32 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         }
     }
 
-    /** The same delays, each of which ends a wait. */
-    FeedbackDelayGenerator heard(long delayNs, long retryDelayNs) {
+    /** Returns delays that ask for a gap at once, and again after each interval, which ends a wait. */
+    FeedbackDelayGenerator nakDelays(long intervalNs) {
         return new FeedbackDelayGenerator() {
             @Override
             public long generateDelayNs() {
-                askAgainNs = System.nanoTime() + delayNs;
-                return delayNs;
+                return 0;
             }
 
             @Override
             public long retryDelayNs() {
-                askAgainNs = System.nanoTime() + retryDelayNs;
-                return retryDelayNs;
+                isAboutToAsk = true;
+                askAgainNs = System.nanoTime() + intervalNs;
+                return intervalNs;
             }
         };
     }
 
+    /** Waits whole milliseconds, and at least one. */
     @Override
     public void await(long timeoutNs) {
-        final long untilAskedNs = askAgainNs - System.nanoTime();
-        if (untilAskedNs > -TWO_TURNS_NS && untilAskedNs < MILLI_NS) {
-            return; // sooner than a selector can wait for
+        if (isAboutToAsk) {
+            isAboutToAsk = false;
+            return;
         }
-        final long waitNs = untilAskedNs > 0 ? Math.min(timeoutNs, untilAskedNs) : timeoutNs;
+        final long untilAskedNs = askAgainNs - System.nanoTime();
+        final long waitNs = untilAskedNs > -MILLI_NS ? Math.min(timeoutNs, untilAskedNs) : timeoutNs;
         try {
             selector.select(SocketBell::lookOnly, Math.max(1, (waitNs + MILLI_NS - 1) / MILLI_NS));
         } catch (IOException e) {

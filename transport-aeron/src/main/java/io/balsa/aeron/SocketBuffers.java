@@ -14,6 +14,9 @@ import io.balsa.raft.spi.TransportException;
  * datagrams silently under every burst, and asking for more than is allowed raises no error: so it is read back.
  */
 record SocketBuffers(int receive, int send) {
+    /** What a socket asks for: about 15 ms of 1 Gbit/s. */
+    static final int WANTED = 2 << 20;
+
     /**
      * Binds the node's own address for a moment. Done before anything else: a port in use must be found before the
      * files of the process that uses it are taken for leftovers.

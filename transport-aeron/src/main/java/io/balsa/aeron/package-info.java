@@ -20,10 +20,23 @@
  * <p><b>Streams.</b> A node subscribes once to each stream on its own address; every peer that sends appears there as
  * an image. Towards each peer it holds one exclusive publication for each stream, so each pair (peer, stream) has a
  * log and a flow-control window of its own: a stopped peer fills only its own window, and bulk never queues in front
- * of a vote. Snapshots can take minutes, so they go to the next port,
- * with a short window, and one datagram in each turn of the loop. That publication is made when the first snapshot
+ * of a vote. Snapshots can take minutes, so they go to the next port. That publication is made when the first snapshot
  * frame is offered, which is refused, and closed some seconds after the last, since an open one costs a system call in
  * every turn. Session ids are random, so that a restarted peer need not wait for its former image to time out.
+ *
+ * <p><b>Between hosts.</b> Aeron keeps the logs, the framing, the order and the connections. Balsa decides when a
+ * datagram leaves and which ones go again, through Aeron's {@code FlowControl} and {@code CongestionControl}. Aeron's
+ * own Cubic works at the receiver: it cannot pace, takes every loss for congestion, and its NAKs repair one gap in a
+ * round trip. On one host, and with a peer that knows no reports, Aeron's static window and NAKs remain.
+ *
+ * <pre>
+ *  publication -> SendingSocket ------- numbered datagrams ------> ListeningSocket -> image
+ *                 SendFlow {@literal <}---- status messages with a Report ---- ReceiveFlow
+ *                   LossRepair         which datagrams go again, and when
+ *                   CongestionWindow   how many are in flight, and at what pace; control frames have their own
+ *                   RoundTrip          what both follow
+ *                 TermChange           a longer log while the path needs one
+ * </pre>
  *
  * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs
@@ -34,7 +47,8 @@
  * is forgotten. One that is located elsewhere gets new ones once its new address is known, and only if that differs;
  * frames on their way to the former one are lost. A node says where it is to be found as its configuration does:
  * {@link io.balsa.aeron.AeronConfig.Builder#advertised}, by default where its members say that it is. Datagrams are
- * chosen for each peer: long ones on this host, and 1408 bytes to any other, also where the group began on one host.
+ * chosen for each peer: long ones on this host, and within {@link io.balsa.aeron.AeronConfig#mtu} to any other, also
+ * where the group began on one host.
  *
  * <p><b>Addresses.</b> A peer's name is looked up again when its connection ends, and while the engine does not hear
  * it; the publications are reopened if the name leads elsewhere. The sender also renews an unanswered publication,
@@ -44,7 +58,8 @@
  * file system is an error when a buffer is made, which is logged, and never a bus error while it is
  * written. How large they are is chosen at start, see {@link io.balsa.aeron.Profile}; the choice counts the buffers for
  * snapshots to and from every peer, though they are there only while snapshots are. It leaves room for two peers more
- * than there are at the start. A peer without room is logged, and retried every second.
+ * than there are at the start. A peer without room is logged, and retried every second. Under load on a long
+ * path, terms grow up to 32 MiB, as far as both ends had memory to spare at their start.
  *
  * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. With a {@link io.balsa.aeron.ClusterKey}, a gate between
  * each socket and the driver seals whole datagrams, Aeron's own included, so the driver reads only what a holder of the

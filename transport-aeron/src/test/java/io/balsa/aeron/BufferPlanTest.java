@@ -92,6 +92,24 @@ class BufferPlanTest {
         assertEquals(2 * MIB, plan.appendTerm(), "the loop writes three of them whenever a peer starts");
     }
 
+    @ParameterizedTest
+    @CsvSource({"576, 512", "1280, 1216", "1420, 1344", "1500, 1440", "9000, 8192"})
+    void aSealedDatagramFitsThePathWithTheHeadersOfIpv6(int pathMtu, int datagram) {
+        final BufferPlan plan = BufferPlan.of(Profile.SMALL, PEERS, GENEROUS, true).offHost(pathMtu);
+        assertEquals(datagram, plan.appendMtu());
+        assertEquals(datagram - Envelope.OVERHEAD, plan.leavingRoomFor(Envelope.OVERHEAD).snapshotMtu());
+    }
+
+    @Test
+    void termsGrowOnlyIntoMemoryThatIsSpare() {
+        final BufferPlan small = BufferPlan.of(Profile.SMALL, PEERS, USUAL, false);
+        assertEquals(32 * MIB, small.longestTerm(false, PEERS, PLENTY, PLENTY));
+        assertEquals(2 * MIB, small.longestTerm(false, PEERS, 64 * MIB, PLENTY), "a container's shared memory");
+        assertEquals(8 * MIB, small.longestTerm(false, PEERS, PLENTY, 512 * MIB));
+        assertEquals(0, small.longestTerm(false, PEERS, PLENTY, 64 * MIB));
+        assertTrue(small.grown() + 12L * small.longestTerm(true, PEERS, PLENTY, PLENTY) <= Profile.SMALL.budget);
+    }
+
     @Test
     void nothingIsChosenWhereNothingFits() {
         assertTrue(BufferPlan.choose(Optional.empty(), PEERS, 16 * MIB, PLENTY, GENEROUS, true).isEmpty());
@@ -119,11 +137,11 @@ class BufferPlanTest {
         assertTrue(near.appendMtu() <= 65_504);
         assertEquals(near.maxSnapshotFrame() + BufferPlan.DATA_HEADER, near.snapshotMtu());
         assertEquals(BufferPlan.MAX_CONTROL_FRAME + BufferPlan.DATA_HEADER, near.controlMtu());
-        assertEquals(1408, near.offHost().appendMtu(), "a peer that came from another host");
+        assertEquals(1216, near.offHost(AeronConfig.DEFAULT_MTU).appendMtu(), "a peer that came from another host");
         final BufferPlan far = BufferPlan.of(profile, PEERS, GENEROUS, false);
-        assertEquals(1408, far.appendMtu());
-        assertEquals(1408, far.controlMtu());
-        assertEquals(1408, far.snapshotMtu());
+        assertEquals(1216, far.appendMtu());
+        assertEquals(1216, far.controlMtu());
+        assertEquals(1216, far.snapshotMtu());
     }
 
     @ParameterizedTest

@@ -23,6 +23,17 @@ class OwnAddressTest {
     }
 
     @Test
+    void aNodeThatAnswersFromAnotherAddressThanItsOwnIsToldWhatToBind() {
+        final InetSocketAddress peer = new InetSocketAddress("127.0.0.1", 9002);
+        assertEquals(Optional.of("this node is known as UDP 127.0.0.2:9000 and answers the peer at 127.0.0.1:9002 from "
+            + "127.0.0.1, so that peer drops the answers. Set AeronConfig.bind to 127.0.0.2"),
+            OwnAddress.secondAddress(new InetSocketAddress("127.0.0.2", 9000), peer));
+        assertEquals(Optional.empty(), OwnAddress.secondAddress(new InetSocketAddress("127.0.0.1", 9000), peer));
+        assertEquals(Optional.empty(), OwnAddress.secondAddress(new InetSocketAddress("192.0.2.1", 9000), peer),
+            "the address of a NAT");
+    }
+
+    @Test
     @DisplayName("a name that means this host alone is told with the address bound, a peer elsewhere and the way out")
     void aNameThatMeansThisHostAloneIsTold() {
         assertEquals(Optional.of("listening for peers on 127.0.1.1:9000, which is what alpha means on this machine: a "

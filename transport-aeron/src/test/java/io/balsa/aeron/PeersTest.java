@@ -162,11 +162,11 @@ class PeersTest {
         try (Group group = start(2, new TwoHosts())) {
             group.connect();
             final Path logs = filesOf(group, 0).resolve("publications");
-            assertFalse(longestDatagrams(logs).contains(1408), "all are on this host");
+            assertFalse(longestDatagrams(logs).contains(1216), "all are on this host");
             group.join(ELSEWHERE);
             locate(group, 2);
             group.connect(Transport.SNAPSHOT);
-            assertEquals(2, Collections.frequency(longestDatagrams(logs), 1408));
+            assertEquals(2, Collections.frequency(longestDatagrams(logs), 1216));
             final AeronTransport sender = group.node(0);
             final AeronTransport receiver = group.node(2);
             for (int stream = 0; stream < Transport.SNAPSHOT; stream++) {

@@ -1,17 +1,19 @@
 package io.balsa.aeron;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+
 import com.sun.management.ThreadMXBean;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a transport costs once it runs: no garbage per frame, and nothing while idle. */
 class SteadyStateTest {
@@ -23,9 +25,11 @@ class SteadyStateTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void aRoundTripAllocatesNothing() {
-        try (Group group = Group.start(2, directory, config -> config.withProfile(Profile.SMALL))) {
+    @ParameterizedTest(name = "between hosts: {0}")
+    @ValueSource(booleans = {false, true})
+    void aRoundTripAllocatesNothing(boolean betweenHosts) {
+        try (Group group = Group.start(2, directory, config -> config.withProfile(Profile.SMALL),
+            betweenHosts ? new BetweenHosts() : EmbeddedAeron.Tuning.NONE)) {
             group.connect();
             final PingPong game = new PingPong(group.node(0), group.node(1));
             game.play(WARM_UP);

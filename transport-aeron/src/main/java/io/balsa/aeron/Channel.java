@@ -1,0 +1,17 @@
+package io.balsa.aeron;
+
+import java.net.InetSocketAddress;
+
+/**
+ * Describes the publications of one stream to one port.
+ *
+ * @param term   the length of their terms, unless a {@link TermChange} has lengthened them
+ * @param unsent how many bytes may wait to be sent
+ * @param mtu    the longest datagram
+ */
+record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
+    String uri(int termLength) {
+        return AeronTransport.channel(address) + "|term-length=" + termLength + "|pub-wnd="
+            + Math.min(unsent, termLength / 2) + "|mtu=" + mtu;
+    }
+}

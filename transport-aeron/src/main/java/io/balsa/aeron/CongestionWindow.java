@@ -1,0 +1,157 @@
+package io.balsa.aeron;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the bytes in flight on one path, and spreads them over the round trip.
+ *
+ * <p>While the path has no queue, the window grows by a step that doubles in each round trip. With a queue it grows
+ * slowly. Each lost byte leaves the window. Three things mean congestion: a loss beside a queue, the loss of more than
+ * 3 % of a round, and a queue that stays over {@link RoundTrip#QUEUE_LIMIT_NS}. The window then falls, once in a round
+ * trip, to a little less than the path holds without a queue. So random loss costs only the lost bytes, and a deep
+ * buffer stays nearly empty.
+ */
+final class CongestionWindow {
+    /** The unit of growth: about one datagram. */
+    private static final int UNIT = 1280;
+    /** The least window of entries, snapshots and requests. */
+    static final int BULK_FLOOR = 4 * UNIT;
+    /** The least window of heartbeats, votes and acknowledgements: more than they need to keep a leader. */
+    static final int CONTROL_FLOOR = 64 << 10;
+    private static final int INITIAL = 32 * UNIT;
+    private static final int LEAST_BURST = 10 * UNIT;
+    /** The loop sleeps whole milliseconds, and makes up for that much. */
+    private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** Datagrams leave in batches: one by one they would keep the threads of both ends awake. */
+    private static final long BATCH_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final double PACING_GAIN = 1.25;
+    private static final double MILDEST_CUT = 0.9;
+    private static final double HARDEST_CUT = 0.5;
+    private static final double RANDOM_LOSS = 0.03;
+
+    private final RoundTrip roundTrip;
+    private final int floor;
+    private double window;
+    /** Growth in one round trip without a queue. */
+    private double step;
+    /** What the path held, with its queue, at the last congestion. */
+    private double ceiling;
+    private double cut = 1;
+    private long cutNs;
+    private long inFlight;
+    private long roundBeganNs;
+    private long lostInRound;
+    private long peakOfRound;
+    private long peakOfLastRound;
+    /** When all that was sent would have left at the pacing rate. */
+    private long pacedNs;
+    private long opensNs;
+
+    CongestionWindow(RoundTrip roundTrip, int floor, long nowNs) {
+        this.roundTrip = roundTrip;
+        this.floor = floor;
+        window = Math.max(INITIAL, floor);
+        step = window;
+        cutNs = nowNs;
+        roundBeganNs = nowNs;
+        pacedNs = nowNs;
+        opensNs = nowNs;
+    }
+
+    boolean hasRoom() {
+        return inFlight < window;
+    }
+
+    /** Returns when the pace allows the next datagram. */
+    long opensNs() {
+        return opensNs;
+    }
+
+    boolean isOpen(long nowNs) {
+        return hasRoom() && nowNs - opensNs >= 0;
+    }
+
+    void onSent(int length, long nowNs) {
+        if (inFlight > floor) {
+            roundTrip.restartQuietPeriod(nowNs);
+        }
+        inFlight += length;
+        peakOfRound = Math.max(peakOfRound, inFlight);
+        final double nsPerByte = roundTrip.smoothedNs() / (PACING_GAIN * window);
+        final long creditNs = Math.min(nowNs - pacedNs, Math.max(BURST_NS, (long) (LEAST_BURST * nsPerByte)));
+        pacedNs = nowNs - creditNs + (long) (length * nsPerByte);
+        opensNs = pacedNs - nowNs > 0 ? pacedNs + BATCH_NS : nowNs;
+    }
+
+    void onDelivered(int length, long sentNs, long nowNs) {
+        inFlight -= length;
+        if (sentNs - roundBeganNs >= 0) {
+            beginRound(nowNs);
+        }
+        if (sentNs - cutNs < 0) {
+            return; // it tells of the window before the cut
+        }
+        if (roundTrip.staysOverLimit() && peak() >= floor) {
+            cut(nowNs);
+        } else if (isUsed() && !roundTrip.isOverLimit()) {
+            window += (roundTrip.hasQueue() ? slowStep() : fastStep()) * length / window;
+        }
+    }
+
+    void onLost(int length, long sentNs, long nowNs) {
+        inFlight -= length;
+        if (sentNs - cutNs < 0) {
+            window = Math.max(floor, window - length * cut);
+            ceiling -= length;
+            return;
+        }
+        window = Math.max(floor, window - length);
+        lostInRound += length;
+        if (lostInRound > 2 * Math.max(length, UNIT) + RANDOM_LOSS * peak() || (roundTrip.hasQueue() && isUsed())) {
+            cut(nowNs);
+        }
+    }
+
+    /** Takes a datagram out of flight whose fate is unknown. */
+    void onAbandoned(int length) {
+        inFlight -= length;
+    }
+
+    private void beginRound(long nowNs) {
+        if (isUsed()) {
+            step = roundTrip.hasQueue() ? Math.max(slowStep(), fastStep() / 2) : 2 * fastStep();
+        }
+        roundBeganNs = nowNs;
+        lostInRound = 0;
+        peakOfLastRound = peakOfRound;
+        peakOfRound = inFlight;
+    }
+
+    private void cut(long nowNs) {
+        cut = Math.max(HARDEST_CUT, MILDEST_CUT * roundTrip.travellingShare());
+        cutNs = nowNs;
+        ceiling = Math.min(window, (double) peak());
+        window = Math.max(floor, ceiling * cut);
+        step = slowStep() / 4;
+        lostInRound = 0;
+    }
+
+    /** Grows less than the window does, so that senders who share a path come to equal shares. */
+    private double slowStep() {
+        return Math.sqrt(window * UNIT) / 2;
+    }
+
+    /** Stays careful until the window is well above the last congestion. */
+    private double fastStep() {
+        return Math.min(step, window > 1.25 * ceiling ? window : Math.max(slowStep(), window / 8));
+    }
+
+    /** A window that the sender leaves empty is untested, and does not grow. */
+    private boolean isUsed() {
+        return 2 * peak() >= window;
+    }
+
+    private long peak() {
+        return Math.max(peakOfRound, peakOfLastRound);
+    }
+}

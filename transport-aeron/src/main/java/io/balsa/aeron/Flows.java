@@ -1,0 +1,109 @@
+package io.balsa.aeron;
+
+import java.net.InetAddress;
+import java.util.function.Predicate;
+
+import io.aeron.driver.Configuration;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.UnicastFlowControl;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/** Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. */
+final class Flows {
+    private final Predicate<InetAddress> isOnThisHost;
+    private final int longestTerm;
+    private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
+    private final Long2ObjectHashMap<ReceiveFlow> receiving = new Long2ObjectHashMap<>();
+    /** Waits for its publication, which an invoked driver makes or refuses within the same call. */
+    private SendFlow initialized;
+
+    Flows(Predicate<InetAddress> isOnThisHost, int longestTerm) {
+        this.isOnThisHost = isOnThisHost;
+        this.longestTerm = longestTerm;
+    }
+
+    void installIn(MediaDriver.Context driver) {
+        driver.unicastFlowControlSupplier(
+            (channel, streamId, registrationId) -> isOnThisHost.test(channel.remoteData().getAddress())
+                ? new UnicastFlowControl() : new SendFlow(this));
+        driver.congestControlSupplier(
+            (registrationId, channel, streamId, sessionId, term, mtu, control, source, clock, context, counters) -> {
+                final long key = Hashing.compoundKey(sessionId, streamId);
+                final ReceiveFlow flow = new ReceiveFlow(this, key, control,
+                    Configuration.receiverWindowLength(term, context.initialWindowLength()), longestTerm,
+                    context.receiverCachedNanoClock().nanoTime());
+                receiving.put(key, flow);
+                return flow;
+            });
+    }
+
+    /** Returns the longest term for which this driver has memory. */
+    int longestTerm() {
+        return longestTerm;
+    }
+
+    /** Returns whether some publication goes to another host. */
+    boolean leaveHost() {
+        return !sending.isEmpty();
+    }
+
+    /** Returns the flow of a publication, or null if that stays on this host. */
+    SendFlow sending(int sessionId) {
+        return sending.get(sessionId);
+    }
+
+    /** Returns the flow of an image, or null if there is no such image. */
+    ReceiveFlow receiving(int sessionId, int streamId) {
+        return receiving.get(Hashing.compoundKey(sessionId, streamId));
+    }
+
+    void onInitialized(SendFlow flow) {
+        initialized = flow;
+    }
+
+    void add(NetworkPublication publication, NetworkPath path) {
+        if (initialized != null && initialized.sessionId() == publication.sessionId()) {
+            initialized.attach(publication, path);
+            sending.put(publication.sessionId(), initialized);
+        }
+        initialized = null;
+    }
+
+    void remove(NetworkPublication publication) {
+        final SendFlow flow = sending.remove(publication.sessionId());
+        if (flow != null) {
+            flow.detach();
+        }
+    }
+
+    /** Removes a closed image's flow, unless its sender has connected anew. */
+    void remove(long key, ReceiveFlow flow) {
+        receiving.remove(key, flow);
+    }
+
+    /** Sends again what is lost, and returns how much was done. */
+    int repair(long nowNs) {
+        int work = 0;
+        if (leaveHost()) {
+            for (final SendFlow flow : sending.values()) {
+                work += flow.repair(nowNs);
+            }
+        }
+        return work;
+    }
+
+    /** Returns the time until a flow has something to do although no datagram comes. */
+    long restNs(long nowNs) {
+        long restNs = Long.MAX_VALUE;
+        for (final SendFlow flow : sending.values()) {
+            restNs = Math.min(restNs, flow.restNs(nowNs));
+        }
+        for (final ReceiveFlow flow : receiving.values()) {
+            restNs = Math.min(restNs, flow.restNs(nowNs));
+        }
+        return restNs;
+    }
+}

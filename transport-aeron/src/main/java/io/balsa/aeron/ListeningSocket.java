@@ -1,0 +1,113 @@
+package io.balsa.aeron;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/** Receives on one port through a {@link Gate}, and adds a {@link Report} to each status message of its images. */
+final class ListeningSocket extends ReceiveChannelEndpoint {
+    private static final int STATUS_LENGTH = StatusMessageFlyweight.HEADER_LENGTH + Report.LENGTH;
+
+    private final DriverSockets sockets;
+    private final Gate gate;
+    private final SocketReader reader;
+    private final NanoClock clock;
+    private final SocketOverflow overflow;
+    private final ByteBuffer statusBytes = ByteBuffer.allocateDirect(STATUS_LENGTH);
+    private final StatusMessageFlyweight status = new StatusMessageFlyweight(statusBytes);
+    /** Reads Aeron's replies: a status message has its type, session and stream where a NAK has them. */
+    private final NakFlyweight reply = new NakFlyweight();
+    private int port;
+
+    ListeningSocket(DriverSockets sockets, UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter state,
+                    MediaDriver.Context driver) {
+        super(channel, dispatcher, state, driver);
+        this.sockets = sockets;
+        gate = sockets.gates.listeningAt(channel.remoteData(), super::sendTo,
+            (datagram, to) -> DriverSockets.sendQuietly(sendDatagramChannel, datagram, to));
+        reader = new SocketReader(this::read, gate);
+        clock = driver.nanoClock();
+        overflow = new SocketOverflow(Path.of("/proc/self/net"), socketRcvbufLength(),
+            task -> Thread.ofPlatform().daemon().name("balsa-socket-check").start(task), EmbeddedAeron::warn,
+            clock.nanoTime());
+    }
+
+    @Override
+    public void openChannel() {
+        super.openChannel();
+        sockets.bell.hear(receiveDatagramChannel);
+        port = receiveDatagramChannel.socket().getLocalPort();
+    }
+
+    @Override
+    public InetSocketAddress receive(ByteBuffer buffer) {
+        return reader.next(buffer, sockets.batch());
+    }
+
+    @Override
+    public int onDataPacket(DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source,
+                            int transportIndex) {
+        final int taken = super.onDataPacket(header, buffer, length, source, transportIndex);
+        final ReceiveFlow flow = taken > 0 ? sockets.flows.receiving(header.sessionId(), header.streamId()) : null;
+        if (flow != null) {
+            flow.follow(source);
+            if (header.reservedValue() > 0) {
+                onNumbered(flow, header, length, clock.nanoTime());
+            }
+        }
+        return taken;
+    }
+
+    private void onNumbered(ReceiveFlow flow, DataHeaderFlyweight header, int length, long nowNs) {
+        if (flow.onDatagram(header.reservedValue(), nowNs)) {
+            overflow.onLoss(port, nowNs);
+        }
+        final boolean isOneWholeFrame = header.flags() == DataHeaderFlyweight.BEGIN_AND_END_FLAGS
+            && length - header.frameLength() < DataHeaderFlyweight.HEADER_LENGTH;
+        if (!isOneWholeFrame) {
+            sockets.expectMore();
+        }
+    }
+
+    @Override
+    protected void send(ByteBuffer buffer, int length, ImageConnection[] connections) {
+        reply.wrap(buffer, 0, length);
+        final ReceiveFlow flow = sockets.flows.receiving(reply.sessionId(), reply.streamId());
+        if (flow == null) {
+            super.send(buffer, length, connections);
+        } else if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
+            status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
+            status.frameLength(STATUS_LENGTH);
+            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, clock.nanoTime());
+            sendTo(statusBytes.clear(), flow.sender());
+        } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK || flow.admitsNak(clock.nanoTime())) {
+            sendTo(buffer, flow.sender());
+        }
+    }
+
+    @Override
+    public int sendTo(ByteBuffer buffer, InetSocketAddress to) {
+        return gate.send(buffer, to);
+    }
+
+    private InetSocketAddress read(ByteBuffer buffer) {
+        final InetSocketAddress source = super.receive(buffer);
+        if (source != null) {
+            sockets.onDatagram(source);
+        }
+        return source;
+    }
+}

@@ -1,0 +1,50 @@
+package io.balsa.aeron;
+
+import java.net.InetSocketAddress;
+
+/**
+ * Logs which port of a peer on another host does not answer, with the likely cause. A peer that has answered and then
+ * falls wholly silent is left to the engine, which logs its loss.
+ */
+final class PortCheck {
+    private final String peer;
+    private final InetSocketAddress address;
+    private final DriverSockets sockets;
+    private final SilentPort neverReached = new SilentPort();
+    private final SilentPort oneWay = new SilentPort();
+    private final SilentPort snapshots = new SilentPort();
+    private boolean wasReached;
+
+    PortCheck(String peer, InetSocketAddress address, DriverSockets sockets) {
+        this.peer = peer;
+        this.address = address;
+        this.sockets = sockets;
+    }
+
+    /** Checks both ports; called a few times a second. */
+    void check(Outbound control, Outbound snapshot, long nowNs) {
+        final boolean isAnswered = control.isAnswered();
+        final boolean isHeard = !isAnswered && sockets.takeHeard(address.getAddress());
+        if (isAnswered) {
+            wasReached = true;
+            close();
+        }
+        final int port = address.getPort();
+        if (neverReached.isNews(wasReached, !isHeard, nowNs)) {
+            EmbeddedAeron.warn(peer + " has not answered on UDP port " + port + " yet. Start it; if it runs, let "
+                + "datagrams to and from that port pass the firewalls, and have it bind that very address");
+        }
+        if (oneWay.isNews(isAnswered, isHeard, nowNs)) {
+            EmbeddedAeron.warn(peer + " does not answer on UDP port " + port + ", though its host sends to this node. "
+                + "Let datagrams to that port pass the firewalls, and its answers, which go to random ports here");
+        }
+        if (snapshots.isNews(snapshot.isAnswered(), isAnswered && snapshot.isOpen(), nowNs)) {
+            EmbeddedAeron.warn(peer + " needs a snapshot and does not answer on UDP port " + (port + 1)
+                + ", so it cannot catch up. Let that port pass the firewalls as port " + port + " does");
+        }
+    }
+
+    void close() {
+        sockets.unwatch(address.getAddress());
+    }
+}

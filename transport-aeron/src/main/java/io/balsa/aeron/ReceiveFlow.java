@@ -1,0 +1,121 @@
+package io.balsa.aeron;
+
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+
+import io.aeron.driver.CongestionControl;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Keeps the {@link Report} of one image, and makes Aeron send a status message when the report has news. A sender that
+ * does not number its datagrams gets Aeron's static window and NAKs.
+ */
+final class ReceiveFlow implements CongestionControl {
+    /** Reports repair loss. NAKs remain as a second line, and to show the sender a gap that never closes. */
+    static final long NAK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Flows flows;
+    private final long key;
+    private final int window;
+    private final Report report = new Report();
+    private InetSocketAddress sender;
+    private long newestNs;
+    private long reportedNs;
+    private long nakNs;
+    private int unreported;
+    private boolean hasJustReceived;
+    private boolean hasNews;
+
+    ReceiveFlow(Flows flows, long key, InetSocketAddress sender, int window, int longestTerm, long nowNs) {
+        this.flows = flows;
+        this.key = key;
+        this.sender = sender;
+        this.window = window;
+        report.longestTerm = longestTerm;
+        reportedNs = nowNs - Report.INTERVAL_NS;
+        newestNs = nowNs;
+        nakNs = nowNs;
+    }
+
+    /** Notes a numbered datagram that the image took, and returns whether it shows that others are missing. */
+    boolean onDatagram(long number, long nowNs) {
+        final boolean skips = report.newest > 0 && number - report.newest > 1;
+        if (number > report.newest) {
+            newestNs = nowNs;
+        }
+        report.add(number);
+        unreported++;
+        hasJustReceived = true;
+        return skips;
+    }
+
+    /** Directs replies to the source of a datagram. Aeron would keep the first one, which a NAT may have dropped. */
+    void follow(InetSocketAddress source) {
+        sender = source;
+    }
+
+    InetSocketAddress sender() {
+        return sender;
+    }
+
+    @Override
+    public long onTrackRebuild(long nowNs, long consumed, long lastStatusPosition, long highest, long rebuiltBefore,
+                               long rebuilt, boolean lossOccurred) {
+        report.rebuilt = rebuilt;
+        hasNews = unreported > 0 || (report.newest > 0 && consumed > lastStatusPosition);
+        // The turn that brought a frame leaves the report to the next one, so that the frame is handled first.
+        final boolean isDue = unreported >= Report.DATAGRAMS || (!hasJustReceived && restNs(nowNs) <= 0);
+        hasJustReceived = false;
+        return CongestionControl.packOutcome(window, isDue);
+    }
+
+    /** Returns the time until a report is due. */
+    long restNs(long nowNs) {
+        return hasNews ? reportedNs + Report.INTERVAL_NS - nowNs : Long.MAX_VALUE;
+    }
+
+    void writeReport(MutableDirectBuffer buffer, int offset, long nowNs) {
+        report.heldNs = nowNs - newestNs;
+        report.write(buffer, offset);
+        reportedNs = nowNs;
+        unreported = 0;
+        hasNews = false;
+    }
+
+    /** Returns whether the NAK that Aeron wants to send shall leave. */
+    boolean admitsNak(long nowNs) {
+        if (report.newest > 0 && nowNs - nakNs < NAK_INTERVAL_NS) {
+            return false;
+        }
+        nakNs = nowNs;
+        return true;
+    }
+
+    @Override
+    public boolean shouldMeasureRtt(long nowNs) {
+        return false; // the sender measures it from the reports
+    }
+
+    @Override
+    public void onRttMeasurementSent(long nowNs) {
+    }
+
+    @Override
+    public void onRttMeasurement(long nowNs, long rttNs, InetSocketAddress source) {
+    }
+
+    @Override
+    public int initialWindowLength() {
+        return window;
+    }
+
+    @Override
+    public int maxWindowLength() {
+        return window;
+    }
+
+    @Override
+    public void close() {
+        flows.remove(key, this);
+    }
+}

@@ -1,0 +1,79 @@
+package io.balsa.aeron;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.util.concurrent.TimeUnit;
+
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Tells a sender which of its datagrams have arrived. It travels in the field for application feedback of Aeron's
+ * status message. The sender numbers datagrams from 1, repeated ones anew, in the reserved value of their first frame.
+ * Older versions ignore both fields.
+ *
+ * <pre>
+ *  0        8         16        24             28                                                    60
+ *  | newest | held ns | rebuilt | longest term | a bit for each of the last 256 numbers, at n mod 256 |  little-endian
+ * </pre>
+ */
+final class Report {
+    static final int SPAN = 256;
+    /** A receiver with news reports this often, and after every {@link #DATAGRAMS} datagrams. */
+    static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    static final int DATAGRAMS = 32;
+    private static final int HELD = 8;
+    private static final int REBUILT = 16;
+    private static final int LONGEST_TERM = 24;
+    private static final int BITS = 28;
+    static final int LENGTH = BITS + SPAN / Byte.SIZE;
+
+    /** The highest number that has arrived, or 0. */
+    long newest;
+    /** The time from its arrival to this report. */
+    long heldNs;
+    /** The position in the stream before which the receiver needs nothing. */
+    long rebuilt;
+    /** The longest term for which the receiver has memory. */
+    int longestTerm;
+    private final long[] bits = new long[SPAN / Long.SIZE];
+
+    /** Notes the arrival of a datagram with a positive number. */
+    void add(long number) {
+        for (long skipped = number - 1; skipped > newest && number - skipped < SPAN; skipped--) {
+            bits[word(skipped)] &= ~(1L << skipped);
+        }
+        newest = Math.max(newest, number);
+        if (newest - number < SPAN) {
+            bits[word(number)] |= 1L << number;
+        }
+    }
+
+    boolean has(long number) {
+        return number <= newest && newest - number < SPAN && (bits[word(number)] & (1L << number)) != 0;
+    }
+
+    void write(MutableDirectBuffer buffer, int offset) {
+        buffer.putLong(offset, newest, LITTLE_ENDIAN);
+        buffer.putLong(offset + HELD, heldNs, LITTLE_ENDIAN);
+        buffer.putLong(offset + REBUILT, rebuilt, LITTLE_ENDIAN);
+        buffer.putInt(offset + LONGEST_TERM, longestTerm, LITTLE_ENDIAN);
+        for (int i = 0; i < bits.length; i++) {
+            buffer.putLong(offset + BITS + i * Long.BYTES, bits[i], LITTLE_ENDIAN);
+        }
+    }
+
+    void read(DirectBuffer buffer, int offset) {
+        newest = buffer.getLong(offset, LITTLE_ENDIAN);
+        heldNs = buffer.getLong(offset + HELD, LITTLE_ENDIAN);
+        rebuilt = buffer.getLong(offset + REBUILT, LITTLE_ENDIAN);
+        longestTerm = buffer.getInt(offset + LONGEST_TERM, LITTLE_ENDIAN);
+        for (int i = 0; i < bits.length; i++) {
+            bits[i] = buffer.getLong(offset + BITS + i * Long.BYTES, LITTLE_ENDIAN);
+        }
+    }
+
+    private static int word(long number) {
+        return (int) (number & (SPAN - 1)) / Long.SIZE;
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.aeron;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Estimates the round trip of one path, and how much of it is spent in queues.
+ *
+ * <p>The base is the round trip without a queue of this sender's making. Any sample may lower it. It rises only after a
+ * period in which the sender had next to nothing in flight: then the route has changed, or others fill the queue.
+ */
+final class RoundTrip {
+    /** The queue that bulk may build, and so the delay that it adds to a heartbeat. */
+    static final long QUEUE_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long QUIET_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(300);
+    /** Threads at both ends are late by this much without any queue. */
+    private static final long JITTER_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long FIRST_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private long latestNs;
+    private long smoothedNs;
+    private long deviationNs;
+    private long baseNs;
+    private long quietSinceNs;
+    private long quietLeastNs = Long.MAX_VALUE;
+    private long overLimitSinceNs;
+    private boolean staysOverLimit;
+
+    RoundTrip(long nowNs) {
+        quietSinceNs = nowNs;
+    }
+
+    /** Takes a sample, from which the time that the receiver held its report has been subtracted. */
+    void onSample(long sampleNs, long nowNs) {
+        if (!isOverLimit()) {
+            overLimitSinceNs = nowNs;
+        }
+        latestNs = Math.max(1, sampleNs);
+        if (smoothedNs == 0) {
+            smoothedNs = latestNs;
+            deviationNs = latestNs / 2;
+            baseNs = latestNs;
+        }
+        deviationNs += (Math.abs(latestNs - smoothedNs) - deviationNs) / 4; // the gains of RFC 6298
+        smoothedNs += (latestNs - smoothedNs) / 8;
+        baseNs = Math.min(baseNs, latestNs);
+        if (nowNs - latestNs - quietSinceNs >= 0) {
+            final boolean hasTwoSamples = quietLeastNs != Long.MAX_VALUE;
+            quietLeastNs = Math.min(quietLeastNs, latestNs);
+            if (hasTwoSamples && nowNs - quietSinceNs >= QUIET_PERIOD_NS) {
+                baseNs = quietLeastNs;
+                restartQuietPeriod(nowNs);
+            }
+        }
+        staysOverLimit = isOverLimit() && nowNs - overLimitSinceNs >= QUEUE_LIMIT_NS;
+    }
+
+    /** Discards the samples of the quiet period; called whenever the sender has enough in flight to build a queue. */
+    void restartQuietPeriod(long nowNs) {
+        quietSinceNs = nowNs;
+        quietLeastNs = Long.MAX_VALUE;
+    }
+
+    /** Returns 0 before the first sample, as {@link #baseNs} does. */
+    long smoothedNs() {
+        return smoothedNs;
+    }
+
+    long baseNs() {
+        return baseNs;
+    }
+
+    /** Returns whether the last sample waited in a queue, so that the path is full. */
+    boolean hasQueue() {
+        return latestNs - baseNs > Math.max(JITTER_NS, baseNs / 8);
+    }
+
+    boolean isOverLimit() {
+        return latestNs - baseNs > QUEUE_LIMIT_NS;
+    }
+
+    /** Returns whether the queue has been over its limit for a while. A thread's pause delays one clump of samples. */
+    boolean staysOverLimit() {
+        return staysOverLimit;
+    }
+
+    /** Returns the share of the bytes in flight that travel; the others wait in queues. */
+    double travellingShare() {
+        return Math.min(1, (double) (baseNs + JITTER_NS) / latestNs);
+    }
+
+    /** Returns the age at which a datagram is lost if a later one has arrived (RFC 8985). */
+    long lossAgeNs() {
+        return latestNs + baseNs / 8;
+    }
+
+    /** Returns how long a report may take. */
+    long timeoutNs() {
+        return smoothedNs == 0 ? FIRST_TIMEOUT_NS : smoothedNs + 4 * deviationNs + Report.INTERVAL_NS;
+    }
+}

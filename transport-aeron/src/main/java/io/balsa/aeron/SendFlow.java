@@ -1,0 +1,171 @@
+package io.balsa.aeron;
+
+import java.net.InetSocketAddress;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.UnicastFlowControl;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.status.CountersManager;
+
+/**
+ * Connects one publication to another host with its {@link LossRepair}. Towards a receiver of an older version, which
+ * sends no {@link Report}s, it leaves window and repair to Aeron.
+ */
+final class SendFlow extends UnicastFlowControl {
+    private final Flows flows;
+    private final Report report = new Report();
+    private NanoClock clock;
+    private int sessionId;
+    private int initialTermId;
+    private int termLength;
+    private int positionBits;
+    private RoundTrip roundTrip;
+    private LossRepair repair;
+    private StuckGap stuckGap;
+    private boolean isReported;
+    private boolean isHeld;
+    private long heardNs;
+    private long sentPosition;
+    private long consumedPosition;
+    private long peakSpan;
+
+    SendFlow(Flows flows) {
+        this.flows = flows;
+    }
+
+    @Override
+    public void initialize(MediaDriver.Context context, CountersManager counters, UdpChannel channel, int streamId,
+                           int sessionId, long registrationId, int initialTermId, int termLength) {
+        super.initialize(context, counters, channel, streamId, sessionId, registrationId, initialTermId, termLength);
+        clock = context.nanoClock();
+        this.sessionId = sessionId;
+        this.initialTermId = initialTermId;
+        this.termLength = termLength;
+        positionBits = LogBufferDescriptor.positionBitsToShift(termLength);
+        stuckGap = new StuckGap(channel.remoteData(), EmbeddedAeron::warn);
+        flows.onInitialized(this);
+    }
+
+    /** Completes this flow once the driver has made its publication. */
+    void attach(NetworkPublication publication, NetworkPath path) {
+        roundTrip = path.roundTrip();
+        repair = new LossRepair(roundTrip,
+            publication.streamId() == AeronTransport.CONTROL_STREAM_ID ? path.control() : path.bulk(),
+            (position, length) -> publication.resend(
+                LogBufferDescriptor.computeTermIdFromPosition(position, positionBits, initialTermId),
+                (int) position & (termLength - 1), length));
+    }
+
+    void detach() {
+        repair.abandon();
+    }
+
+    int sessionId() {
+        return sessionId;
+    }
+
+    /** Returns whether a datagram may leave now, and numbers it if so. */
+    boolean admits(DataHeaderFlyweight datagram, long nowNs) {
+        if (isHeld || (isReported && !repair.admits(nowNs))) {
+            return false;
+        }
+        datagram.reservedValue(isReported ? repair.nextNumber() : 0);
+        return true;
+    }
+
+    void onSent(DataHeaderFlyweight datagram, int length, long nowNs) {
+        final long position = position(datagram.termId(), datagram.termOffset());
+        sentPosition = Math.max(sentPosition, position + length);
+        stuckGap.onSent(position, length);
+        if (isReported) {
+            repair.onSent(position, length, nowNs);
+        }
+    }
+
+    @Override
+    public long onStatusMessage(StatusMessageFlyweight status, InetSocketAddress receiver, long senderLimit,
+                                int initialTermId, int positionBitsToShift, long nowNs) {
+        heardNs = nowNs;
+        consumedPosition =
+            Math.max(consumedPosition, position(status.consumptionTermId(), status.consumptionTermOffset()));
+        isReported = status.frameLength() >= StatusMessageFlyweight.HEADER_LENGTH + Report.LENGTH;
+        if (!isReported) {
+            repair.abandon();
+            return super.onStatusMessage(status, receiver, senderLimit, initialTermId, positionBitsToShift, nowNs);
+        }
+        final long span = sentPosition - repair.rebuilt();
+        report.read(status, StatusMessageFlyweight.HEADER_LENGTH);
+        repair.onReport(report, clock.nanoTime());
+        if (!roundTrip.hasQueue() && sentPosition - repair.rebuilt() < span) {
+            peakSpan = Math.max(peakSpan, span);
+        }
+        // The window in the message guards the receiver's socket against unpaced bursts. Its log takes more.
+        return Math.max(senderLimit, consumedPosition + TermLengths.window(termLength));
+    }
+
+    @Override
+    public long onIdle(long nowNs, long senderLimit, long senderPosition, boolean isEndOfStream) {
+        sentPosition = senderPosition; // with the padding at the end of a term
+        return senderLimit;
+    }
+
+    /** Returns whether Aeron shall answer a NAK: beside reports, only for a gap that they do not explain. */
+    boolean onNak(int termId, int termOffset, long nowNs) {
+        stuckGap.onNak(position(termId, termOffset), nowNs);
+        return repair.isSettled();
+    }
+
+    int repair(long nowNs) {
+        return isConnected(nowNs) ? repair.repair(nowNs) : 0;
+    }
+
+    long restNs(long nowNs) {
+        return isConnected(nowNs) ? repair.restNs(nowNs) : Long.MAX_VALUE;
+    }
+
+    /** Stops or resumes the sending of data. */
+    void hold(boolean held) {
+        isHeld = held;
+    }
+
+    RoundTrip roundTrip() {
+        return roundTrip;
+    }
+
+    /** Returns the position up to which frames have arrived; without reports, up to which they have left. */
+    long deliveredPosition() {
+        return isReported ? repair.rebuilt() : sentPosition;
+    }
+
+    /** Returns the position up to which the receiver has read its frames; without reports, as above. */
+    long consumedPosition() {
+        return isReported ? consumedPosition : sentPosition;
+    }
+
+    /** Returns the longest term that the receiver takes, or 0 if it does not say. */
+    int longestTerm() {
+        return isReported ? report.longestTerm : 0;
+    }
+
+    /** Returns the most of the log that was under way while the path had no queue, since {@link #resetPeakSpan}. */
+    long peakSpan() {
+        return peakSpan;
+    }
+
+    void resetPeakSpan() {
+        peakSpan = 0;
+    }
+
+    private boolean isConnected(long nowNs) {
+        return isReported && nowNs - heardNs < EmbeddedAeron.CONNECTION_TIMEOUT_NS;
+    }
+
+    private long position(int termId, int termOffset) {
+        return LogBufferDescriptor.computePosition(termId, termOffset, positionBits, initialTermId);
+    }
+}

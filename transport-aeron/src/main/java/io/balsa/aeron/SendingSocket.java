@@ -1,0 +1,107 @@
+package io.balsa.aeron;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * Sends the publications for one port through a {@link Gate}, when their {@link SendFlow}s allow it. A refused datagram
+ * looks to Aeron like a full socket: it stays in the log, and is offered again in the next turn.
+ */
+final class SendingSocket extends SendChannelEndpoint {
+    private final DriverSockets sockets;
+    private final Gate gate;
+    private final SocketReader reader;
+    private final NanoClock clock;
+    private final NetworkPath path;
+    private final DataHeaderFlyweight header = new DataHeaderFlyweight();
+    private boolean leavesHost;
+
+    SendingSocket(DriverSockets sockets, UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
+        super(channel, status, driver);
+        this.sockets = sockets;
+        gate = sockets.gates.sendingTo(channel.remoteData(), this::write);
+        reader = new SocketReader(super::receive, gate);
+        clock = driver.senderCachedNanoClock();
+        path = NetworkPath.unmeasured(clock.nanoTime());
+    }
+
+    @Override
+    public void openChannel() {
+        super.openChannel();
+        sockets.bell.hear(receiveDatagramChannel);
+    }
+
+    @Override
+    public void registerForSend(NetworkPublication publication) {
+        super.registerForSend(publication);
+        sockets.flows.add(publication, path);
+        leavesHost = sockets.flows.sending(publication.sessionId()) != null;
+    }
+
+    @Override
+    public void unregisterForSend(NetworkPublication publication) {
+        super.unregisterForSend(publication);
+        sockets.flows.remove(publication);
+    }
+
+    @Override
+    public InetSocketAddress receive(ByteBuffer buffer) {
+        final InetSocketAddress source = reader.next(buffer, sockets.batch());
+        if (source != null && leavesHost) {
+            sockets.expectMore(); // all reports are read before a datagram is taken for lost
+        }
+        return source;
+    }
+
+    @Override
+    public void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
+        final SendFlow flow = sockets.flows.sending(nak.sessionId());
+        if (flow == null || flow.onNak(nak.termId(), nak.termOffset(), clock.nanoTime())) {
+            super.onNakMessage(nak, buffer, length, source);
+        }
+    }
+
+    @Override
+    public int send(ByteBuffer buffer) {
+        final SendFlow flow = leavesHost ? flowOfData(buffer) : null;
+        if (flow == null) {
+            return gate.send(buffer, connectAddress);
+        }
+        // The turn's own time is too old here: the system may have run other threads during the last send.
+        final long nowNs = context.nanoClock().nanoTime();
+        final int sent = flow.admits(header, nowNs) ? gate.send(buffer, connectAddress) : 0;
+        if (sent > 0) {
+            flow.onSent(header, sent, nowNs);
+            sockets.expectMore();
+        }
+        return sent;
+    }
+
+    @Override
+    public int send(ByteBuffer buffer, InetSocketAddress to) {
+        throw new UnsupportedOperationException("Aeron's response channels would bypass the gate");
+    }
+
+    /** Returns null for Aeron's heartbeats and setup messages. */
+    private SendFlow flowOfData(ByteBuffer datagram) {
+        header.wrap(datagram, datagram.position(), datagram.remaining());
+        final int type = header.headerType();
+        final boolean isData = type == HeaderFlyweight.HDR_TYPE_DATA || type == HeaderFlyweight.HDR_TYPE_PAD;
+        return isData && header.frameLength() > 0 ? sockets.flows.sending(header.sessionId()) : null;
+    }
+
+    private int write(ByteBuffer datagram, InetSocketAddress to) {
+        return sockets.losesNext(to) ? datagram.remaining() : super.send(datagram);
+    }
+}

@@ -1,0 +1,76 @@
+package io.balsa.aeron;
+
+/** Remembers the datagrams of one publication by their numbers, in a ring that grows with what is in flight. */
+final class SentDatagrams {
+    private static final int POSITION = 0;
+    private static final int SENT_NS = 1;
+    private static final int LENGTH = 2;
+    private static final int FIELDS = 3;
+
+    private int capacity = 64;
+    private long[] ring = new long[capacity * FIELDS];
+    private long firstKept = 1;
+    private long oldest = 1;
+    private long next = 1;
+
+    /** Returns the number that {@link #add} gives. */
+    long next() {
+        return next;
+    }
+
+    /** Returns the lowest number in flight, or {@link #next} if there is none. */
+    long oldest() {
+        return oldest;
+    }
+
+    boolean isEmpty() {
+        return oldest == next;
+    }
+
+    void add(long position, int length, long nowNs) {
+        if (next - oldest == capacity) {
+            final long[] half = ring;
+            capacity *= 2;
+            ring = new long[capacity * FIELDS];
+            // Each number has its slot in one of the two copies.
+            System.arraycopy(half, 0, ring, 0, half.length);
+            System.arraycopy(half, 0, ring, half.length, half.length);
+        }
+        final int at = slot(next++);
+        ring[at + POSITION] = position;
+        ring[at + SENT_NS] = nowNs;
+        ring[at + LENGTH] = length;
+        firstKept = Math.max(firstKept, next - capacity);
+    }
+
+    /** Returns whether position and time are known, as they are for a while after {@link #remove}. */
+    boolean isKept(long number) {
+        return number >= firstKept && number < next;
+    }
+
+    boolean isInFlight(long number) {
+        return isKept(number) && ring[slot(number) + LENGTH] > 0;
+    }
+
+    long position(long number) {
+        return ring[slot(number) + POSITION];
+    }
+
+    long sentNs(long number) {
+        return ring[slot(number) + SENT_NS];
+    }
+
+    /** Takes a datagram out of flight, and returns its length. */
+    int remove(long number) {
+        final int length = (int) ring[slot(number) + LENGTH];
+        ring[slot(number) + LENGTH] = 0;
+        while (oldest < next && !isInFlight(oldest)) {
+            oldest++;
+        }
+        return length;
+    }
+
+    private int slot(long number) {
+        return (int) (number & (capacity - 1)) * FIELDS;
+    }
+}

@@ -1,0 +1,36 @@
+package io.balsa.aeron;
+
+import java.util.concurrent.TimeUnit;
+
+/** Decides when a port that should answer and does not is worth a log line: after some seconds, once an outage. */
+final class SilentPort {
+    /** Longer than a living peer takes to drop a broken connection and to accept it anew. */
+    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(6);
+    /** Signs of life come several times a second, and some are lost. */
+    private static final long SIGN_LASTS_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private boolean isSuspect;
+    private long sinceNs;
+    private long expectedNs;
+    private boolean told;
+
+    /**
+     * Returns whether to log the silence now; called a few times a second.
+     *
+     * @param isExpected whether there is a reason to expect an answer
+     */
+    boolean isNews(boolean isAnswered, boolean isExpected, long nowNs) {
+        told &= !isAnswered;
+        isSuspect &= !isAnswered && nowNs - expectedNs <= SIGN_LASTS_NS;
+        if (isAnswered || !isExpected || told) {
+            return false;
+        }
+        expectedNs = nowNs;
+        if (!isSuspect) {
+            isSuspect = true;
+            sinceNs = nowNs;
+        }
+        told = nowNs - sinceNs >= PATIENCE_NS;
+        return told;
+    }
+}

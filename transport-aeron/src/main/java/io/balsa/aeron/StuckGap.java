@@ -1,0 +1,50 @@
+package io.balsa.aeron;
+
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Logs once that a path drops long datagrams. The sign is a receiver that asks for the same long datagram for longer
+ * than its connection would last if the short ones were lost as well.
+ */
+final class StuckGap {
+    static final long STUCK_NS = EmbeddedAeron.IMAGE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
+    /** Every path of IPv4 carries this much in a datagram. */
+    private static final int SHORT = 448;
+    /** Fewer than this may be lost by chance, or while a process is stopped. */
+    private static final int LEAST_NAKS = 10;
+
+    private final InetSocketAddress receiver;
+    private final Consumer<String> operator;
+    private long position = -1;
+    private long sinceNs;
+    private int naks;
+    private int longest;
+    private boolean told;
+
+    StuckGap(InetSocketAddress receiver, Consumer<String> operator) {
+        this.receiver = receiver;
+        this.operator = operator;
+    }
+
+    void onSent(long at, int length) {
+        if (at >= position) {
+            longest = Math.max(longest, length);
+        }
+    }
+
+    void onNak(long at, long nowNs) {
+        if (at != position) {
+            position = at;
+            sinceNs = nowNs;
+            naks = 0;
+            longest = 0;
+        } else if (!told && ++naks >= LEAST_NAKS && nowNs - sinceNs >= STUCK_NS && longest > SHORT) {
+            told = true;
+            operator.accept("short datagrams reach UDP " + OwnAddress.text(receiver) + " and those of " + longest
+                + " bytes plus headers do not, so sending there has stopped. The path's MTU is probably smaller: "
+                + "raise it, or lower AeronConfig.mtu");
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.balsa.aeron;
+
+import java.util.concurrent.TimeUnit;
+
+import io.aeron.Aeron;
+import io.aeron.ExclusivePublication;
+import io.aeron.exceptions.RegistrationException;
+import org.agrona.CloseHelper;
+
+/**
+ * Replaces a publication by one with longer terms when its log limits what is in flight, and by a short one when the
+ * load is over; Aeron cannot resize a log. The successor connects beside the current publication and then takes the
+ * offers. It sends once the peer has read all of its predecessor, so frames keep their order.
+ */
+final class TermChange {
+    /** Long terms are given back after a period of this length without need for them. */
+    static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long NOT_ASKED = Aeron.NULL_VALUE;
+
+    private final Aeron client;
+    private final Flows flows;
+    private final int streamId;
+    private long registrationId = NOT_ASKED;
+    private ExclusivePublication successor;
+    private ExclusivePublication predecessor;
+    private long periodBeganNs;
+    /** Whether an attempt has failed in this period. */
+    private boolean hasFailed;
+    private boolean toldOfMemory;
+
+    TermChange(Aeron client, Flows flows, int streamId, long nowNs) {
+        this.client = client;
+        this.flows = flows;
+        this.streamId = streamId;
+        periodBeganNs = nowNs;
+    }
+
+    /** Returns whether a successor is being made or connected. */
+    boolean isPreparing() {
+        return registrationId != NOT_ASKED || successor != null;
+    }
+
+    /** Returns whether {@link #advance} has something to do. */
+    boolean isUnderWay() {
+        return isPreparing() || predecessor != null;
+    }
+
+    /**
+     * Asks for a successor if the current terms do not suit the load.
+     *
+     * @param expected bytes that are about to be offered
+     */
+    void consider(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
+        if (isUnderWay()) {
+            return;
+        }
+        if (nowNs - periodBeganNs >= UNUSED_NS) {
+            periodBeganNs = nowNs;
+            hasFailed = false;
+            if (term > channel.term() && !TermLengths.isTight(channel.term(), Math.max(flow.peakSpan(), expected))) {
+                registrationId = client.asyncAddExclusivePublication(channel.uri(channel.term()), streamId);
+            }
+            flow.resetPeakSpan();
+        } else if (!hasFailed && flow.longestTerm() > 0
+            && (TermLengths.isTight(term, flow.peakSpan()) || expected > term)) {
+            lengthen(channel, term, flow, expected, nowNs);
+        }
+    }
+
+    private void lengthen(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
+        final int wanted = Math.min(Math.max(TermLengths.after(term), TermLengths.holding(expected)),
+            TermLengths.usable(flow.roundTrip().baseNs()));
+        final int length = Math.min(wanted, Math.min(flows.longestTerm(), Integer.highestOneBit(flow.longestTerm())));
+        if (length > term) {
+            periodBeganNs = nowNs;
+            registrationId = client.asyncAddExclusivePublication(channel.uri(length), streamId);
+        } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !toldOfMemory) {
+            toldOfMemory = true;
+            EmbeddedAeron.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
+                + OwnAddress.text(channel.address()) + " to " + (term >> 11) + " KiB a round trip. For more, give that "
+                + "process more memory and shared memory (docker: --shm-size), and no fixed Profile");
+        }
+    }
+
+    /**
+     * Takes the next step, and returns the publication that takes offers from now on.
+     *
+     * @param maySwitch false between frames that must share a session
+     */
+    ExclusivePublication advance(ExclusivePublication current, boolean maySwitch, long nowNs) {
+        if (predecessor != null) {
+            if (!predecessor.isConnected() || flowOf(predecessor).consumedPosition() >= predecessor.position()) {
+                flowOf(current).hold(false);
+                cancel();
+            }
+        } else if (successor == null) {
+            fetchSuccessor();
+        } else if (!successor.isConnected()) {
+            if (nowNs - periodBeganNs >= EmbeddedAeron.IMAGE_TIMEOUT_NS) {
+                hasFailed = true; // the peer is gone, or its memory is used up
+                cancel();
+            }
+        } else if (maySwitch) {
+            final ExclusivePublication next = successor;
+            flowOf(next).hold(true);
+            successor = null;
+            predecessor = current;
+            return next;
+        }
+        return current;
+    }
+
+    /** Returns what the predecessor has yet to deliver. */
+    long undeliveredBytes() {
+        return predecessor == null || !predecessor.isConnected() ? 0
+            : Math.max(0, predecessor.position() - flowOf(predecessor).deliveredPosition());
+    }
+
+    /** Closes all but the current publication. */
+    void cancel() {
+        if (registrationId != NOT_ASKED) {
+            client.asyncRemovePublication(registrationId);
+            registrationId = NOT_ASKED;
+        }
+        CloseHelper.closeAll(successor, predecessor);
+        successor = null;
+        predecessor = null;
+    }
+
+    private void fetchSuccessor() {
+        try {
+            successor = client.getExclusivePublication(registrationId);
+        } catch (RegistrationException e) {
+            hasFailed = true; // the driver has reported why; the current publication goes on
+        }
+        if (successor != null || hasFailed) {
+            registrationId = NOT_ASKED;
+        }
+    }
+
+    private SendFlow flowOf(ExclusivePublication publication) {
+        return flows.sending(publication.sessionId());
+    }
+}

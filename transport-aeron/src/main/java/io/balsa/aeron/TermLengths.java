@@ -1,0 +1,52 @@
+package io.balsa.aeron;
+
+import java.util.concurrent.TimeUnit;
+
+import org.agrona.BitUtil;
+
+/** Chooses the length of a publication's terms. Half a term can be under way, and each end maps three terms. */
+final class TermLengths {
+    /** Fills 1 Gbit/s up to a round trip of 130 ms. */
+    static final int LONGEST = 32 << 20;
+    /** Twice 1 Gbit/s, since a lost datagram holds the window for a second round trip. */
+    private static final long BYTES_PER_SECOND = 250_000_000;
+    private static final int SHORT = 1 << 20;
+    private static final int LONGEST_PADDING = 72 << 10;
+
+    private TermLengths() {
+    }
+
+    /**
+     * Returns how far a sender may be ahead of its reader. Aeron discards status messages from over half a term ago,
+     * and the padding at the end of a term moves the sender on by up to one frame beyond its limit.
+     */
+    static int window(int term) {
+        return term / 2 - Math.min(term / 7, LONGEST_PADDING);
+    }
+
+    /** Returns the longest term that a path with this round trip can use. */
+    static int usable(long roundTripNs) {
+        return holding(
+            TimeUnit.NANOSECONDS.toMicros(roundTripNs + Report.INTERVAL_NS) * (BYTES_PER_SECOND / 1_000_000));
+    }
+
+    /** Returns the shortest term that lets so many bytes be under way, or the longest that there is. */
+    static int holding(long bytes) {
+        return BitUtil.findNextPositivePowerOfTwo(Math.clamp(2 * bytes, 1, LONGEST));
+    }
+
+    /** Returns whether so many bytes under way will outgrow this term within a round trip. */
+    static boolean isTight(int term, long bytes) {
+        return bytes >= term / 4;
+    }
+
+    /** Returns the next length. The steps are large because each costs a round trip. */
+    static int after(int term) {
+        return Math.min(LONGEST, term * (term < SHORT ? 8 : 4));
+    }
+
+    /** Returns the longest term of which so many logs fit into so many bytes, or 0. */
+    static int fitting(long bytes, int logs) {
+        return Integer.highestOneBit(Math.clamp(bytes / (3L * logs), 0, LONGEST));
+    }
+}

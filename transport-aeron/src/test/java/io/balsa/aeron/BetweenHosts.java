@@ -1,0 +1,19 @@
+package io.balsa.aeron;
+
+import java.net.InetAddress;
+
+import io.aeron.Aeron;
+import io.aeron.driver.MediaDriver;
+
+/** Makes a transport treat loopback as a network: short datagrams, reports and congestion control. */
+class BetweenHosts implements EmbeddedAeron.Tuning {
+    @Override
+    public void apply(MediaDriver.Context driver, Aeron.Context client) {
+        // as it is
+    }
+
+    @Override
+    public boolean isOnThisHost(InetAddress address) {
+        return false;
+    }
+}
