@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HostPort;
@@ -80,6 +81,7 @@ public final class KvNode implements AutoCloseable {
      *                          is trusted
      * @param tls               with which clients are served; if absent, they speak plain TCP
      * @param http              where to serve the status page, metrics and probes; if absent, nowhere
+     * @param mtu               see {@link AeronConfig#mtu()}
      */
     public record Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
                           int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap,
@@ -87,12 +89,14 @@ public final class KvNode implements AutoCloseable {
                           Duration requestDeadline, int maxConnections, Optional<Path> aeronDirectory,
                           DiskUse disk, boolean rebuild, OptionalLong clusterId,
                           Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
-                          Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http) {
+                          Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http,
+                          int mtu) {
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
             require(respPort >= 0 && respPort <= 0xFFFF, "respPort: 0 to 65535, not " + respPort);
             require(requestDeadline.toMillis() >= 1, "requestDeadline: at least 1 ms, not " + requestDeadline);
             require(maxConnections >= 1, "maxConnections: at least 1, not " + maxConnections);
+            require(mtu >= 576 && mtu <= 0xFFFF, "mtu: 576 to 65535 bytes, not " + mtu);
             members.values().forEach(HostPort::parse);
             respAdvertised.ifPresent(HostPort::parse);
             require(!(bootstrap && rebuild), "a new cluster is bootstrapped, a member of an old one is rebuilt: not "
@@ -101,6 +105,18 @@ public final class KvNode implements AutoCloseable {
             require(!(joining && (bootstrap || rebuild || unsafeRecovery)),
                 "a node that joins a cluster neither founds "
                     + "nor rebuilds nor recovers it: not both");
+        }
+
+        /** Describes a node with the default MTU. */
+        public Options(int id, SortedMap<Integer, String> members, Optional<String> raftBind, String respHost,
+                       int respPort, Optional<String> respAdvertised, Path dir, boolean bootstrap, String clusterName,
+                       Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline,
+                       int maxConnections, Optional<Path> aeronDirectory, DiskUse disk, boolean rebuild,
+                       OptionalLong clusterId, Optional<Durability> durability, boolean unsafeRecovery, boolean joining,
+                       Optional<ClusterKey> clusterKey, Optional<NodeTls> tls, Optional<HttpSettings> http) {
+            this(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap, clusterName,
+                electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk, rebuild,
+                clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, AeronConfig.DEFAULT_MTU);
         }
 
         /** Describes a node that has no cluster key and does not join a cluster which runs. */

@@ -63,6 +63,7 @@ final class NodeParts {
             .network(network -> {
                 options.raftBind().map(bind -> withPort(bind, network)).map(Endpoint::parse).ifPresent(network::bind);
                 options.aeronDirectory().ifPresent(network::directoryBase);
+                network.mtu(options.mtu());
             });
         options.durability().ifPresent(member::durability);
         options.clusterKey().ifPresent(member::clusterKey);

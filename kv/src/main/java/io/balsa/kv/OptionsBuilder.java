@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.server.RespServer;
 import io.balsa.monitor.HttpSettings;
@@ -40,6 +41,7 @@ public final class OptionsBuilder {
     private Optional<ClusterKey> clusterKey = Optional.empty();
     private Optional<NodeTls> tls = Optional.empty();
     private Optional<HttpSettings> http = Optional.empty();
+    private int mtu = AeronConfig.DEFAULT_MTU;
 
     /** Begins with the defaults. */
     OptionsBuilder(int id, Map<Integer, String> members, int respPort, Path dir) {
@@ -78,6 +80,7 @@ public final class OptionsBuilder {
         clusterKey = options.clusterKey();
         tls = options.tls();
         http = options.http();
+        mtu = options.mtu();
     }
 
     /**
@@ -88,7 +91,7 @@ public final class OptionsBuilder {
     public KvNode.Options build() {
         return new KvNode.Options(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap,
             clusterName, electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk,
-            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http);
+            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu);
     }
 
     public OptionsBuilder id(int id) {
@@ -161,6 +164,11 @@ public final class OptionsBuilder {
 
     public OptionsBuilder maxConnections(int maxConnections) {
         this.maxConnections = maxConnections;
+        return this;
+    }
+
+    public OptionsBuilder mtu(int mtu) {
+        this.mtu = mtu;
         return this;
     }
 

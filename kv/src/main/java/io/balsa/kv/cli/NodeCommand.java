@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
 
+import io.balsa.aeron.AeronConfig;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
@@ -127,6 +128,11 @@ final class NodeCommand implements Callable<Integer> {
         description = "where to make the folder of the network buffers, best in memory (default: /dev/shm where there "
             + "is one)")
     private Path aeronDir;
+
+    @Option(names = "--mtu", paramLabel = "BYTES", defaultValue = "" + AeronConfig.DEFAULT_MTU,
+        description = "the longest IP packet sent to a peer on another host; every path must carry it (default: "
+            + "${DEFAULT-VALUE})")
+    private int mtu;
 
     @Option(names = STOP_WITH_PARENT, hidden = true)
     private boolean stopWithParent;
@@ -264,7 +270,7 @@ final class NodeCommand implements Callable<Integer> {
         tls.files().ifPresent(builder::tls);
         http.settings().filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))
             .ifPresent(builder::http);
-        final Options defaults = builder.build();
+        final Options defaults = builder.mtu(mtu).build();
         Options options = defaults
             .withBootstrap(bootstrap)
             .withRebuild(rebuild)

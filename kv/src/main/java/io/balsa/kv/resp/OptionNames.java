@@ -17,7 +17,7 @@ public final class OptionNames {
     public static String translate(String message) {
         return message.replace("BalsaNode.rebuild(true)", "--rebuild")
             .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
-            .replace("AeronConfig.bind", "--bind");
+            .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu");
     }
 
     /** Translates all that the present handlers of this logger write. */
