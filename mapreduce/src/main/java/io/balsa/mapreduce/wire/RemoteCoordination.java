@@ -136,9 +136,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             return !answer.isDone() && attempts.compareAndSet(number - 1, number);
         }
 
-        /** Nobody has answered in time. */
+        /** Asks the next coordinator. A long message that is still on its way gets half the patience to arrive. */
         private void attemptElsewhere(int number, Endpoint last) {
-            if (begins(number)) {
+            if (!answer.isDone() && link.isTransferring() && deadlineNs - System.nanoTime() > patience.toNanos() / 2) {
+                later(PAUSE_NS, () -> attemptElsewhere(number, last));
+            } else if (begins(number)) {
                 final Endpoint leading = told.getAndSet(null);
                 send(number, leading == null ? after(last) : leading);
             }
