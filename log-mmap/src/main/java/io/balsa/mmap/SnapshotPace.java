@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * How fast a snapshot goes to the disk, where the log forces its entries meanwhile. It is written in steps, each forced
- * and followed by a rest.
+ * and followed by a rest. One that a leader sends takes steps of four times the length, with a quarter of the rest.
  *
  * @param stepBytes      what is forced at once: an entry may have to wait for that long. 4 KiB to 64 MiB
  * @param restFactor     the least rest after a step, in times of how long the step took: a slow disk gets longer rests

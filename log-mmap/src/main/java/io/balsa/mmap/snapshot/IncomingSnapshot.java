@@ -1,21 +1,21 @@
 package io.balsa.mmap.snapshot;
 
-import io.balsa.mmap.disk.Disk;
-import io.balsa.raft.spi.SnapshotStore.Receiving;
-import io.balsa.raft.spi.SnapshotStore.Snapshot;
-import io.balsa.raft.spi.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.BooleanSupplier;
+
+import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.SnapshotStore.Receiving;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StorageException;
 import org.agrona.DirectBuffer;
 
 /**
  * A snapshot on its way in: a file of the announced length, allocated before the first byte comes, so that a disk
- * without room says so before the network carried it all. Paced like one that is saved, since the log of a follower
- * has the same disk.
+ * without room says so before the network carried it all.
  */
 final class IncomingSnapshot implements Receiving {
     private static final int COPY_BYTES = 64 << 10;
@@ -27,6 +27,21 @@ final class IncomingSnapshot implements Receiving {
     private final Object lock;
     private final ByteBuffer copied = SnapshotFormat.buffer(COPY_BYTES);
     private boolean over;
+
+    /** A multiple of the pace of saving: this follower's log is idle meanwhile, and the group lacks a member. */
+    private record Hurried(Pace saving) implements Pace {
+        private static final int TIMES = 4;
+
+        @Override
+        public int stepBytes() {
+            return TIMES * saving.stepBytes();
+        }
+
+        @Override
+        public long restNanos(long bytes, long tookNanos) {
+            return saving.restNanos(bytes, tookNanos) / TIMES;
+        }
+    }
 
     private IncomingSnapshot(SnapshotFiles files, Path file, Snapshot snapshot, PacedFile target, Object lock) {
         this.files = files;
@@ -43,7 +58,8 @@ final class IncomingSnapshot implements Receiving {
         try {
             disk.preallocateIfRoom(file, snapshot.length());
             final FileChannel channel = disk.open(file, StandardOpenOption.WRITE);
-            return new IncomingSnapshot(files, file, snapshot, new PacedFile(channel, disk, pace, stopped), lock);
+            return new IncomingSnapshot(files, file, snapshot,
+                new PacedFile(channel, disk, new Hurried(pace), stopped), lock);
         } catch (IOException e) {
             files.deleteQuietly(file);
             throw failed(file, e);
