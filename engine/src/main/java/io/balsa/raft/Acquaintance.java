@@ -56,6 +56,16 @@ final class Acquaintance implements Rows.Table {
         }
     }
 
+    /** Gives the timers each peer's round trip. A measurement that spans an outage must not put them off for long. */
+    void readRoundTrips() {
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (!links.isFree(row) && links.isKnown(row)) {
+                links.onRoundTrip(row, Math.clamp(transport.roundTripNs(links.id(row)), 0, electionTimeoutNs));
+                core.onRoundTrip(row, links.roundTripNs(row));
+            }
+        }
+    }
+
     /** Called at intervals. */
     void lookForSilentPeers(long nowNs) {
         askForLeader(nowNs);

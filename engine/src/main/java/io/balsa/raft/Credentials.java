@@ -15,6 +15,8 @@ import io.balsa.raft.wire.Wish;
 final class Credentials implements Rows.Table {
     /** In the reserved field of an envelope, which older programs ignore: the sender has sessions. */
     static final long HAS_SESSIONS = 1;
+    /** In the same field: the sender buffers {@link SnapshotReceiver#MOST_BUFFERED} bytes of a snapshot. */
+    static final long HAS_SNAPSHOT_ROOM = 2;
 
     private final Links links;
     private final Configurations configurations;
@@ -22,6 +24,7 @@ final class Credentials implements Rows.Table {
     private final boolean[] recovers = new boolean[Rows.MAX];
     private final long[] configurationIndex = new long[Rows.MAX];
     private final boolean[] lacksSessions = new boolean[Rows.MAX];
+    private final boolean[] hasSnapshotRoom = new boolean[Rows.MAX];
     private final short[] wish = new short[Rows.MAX];
     private final String[] address = new String[Rows.MAX];
     /** What the newest configuration says. */
@@ -40,6 +43,7 @@ final class Credentials implements Rows.Table {
         speaks[row] = 0;
         recovers[row] = false;
         lacksSessions[row] = false;
+        hasSnapshotRoom[row] = false;
         configurationIndex[row] = 0;
         wish[row] = Wish.NOTHING.value();
         address[row] = "";
@@ -72,6 +76,12 @@ final class Credentials implements Rows.Table {
     /** A greeting of this peer carried these flags. */
     void onFlags(int row, long flags) {
         lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
+        hasSnapshotRoom[row] = (flags & HAS_SNAPSHOT_ROOM) != 0;
+    }
+
+    /** How many unwritten bytes of a snapshot this peer buffers; it drops what exceeds them. */
+    int snapshotRoom(int row) {
+        return hasSnapshotRoom[row] ? SnapshotReceiver.MOST_BUFFERED : SnapshotReceiver.LEAST_BUFFERED;
     }
 
     /** Whether the last greeting of some member showed a state machine without sessions. */

@@ -51,6 +51,7 @@ final class Inbox implements Transport.FrameHandler {
     private final PeerMeters meters;
     /** Null where the state machine has no sessions. */
     private final ForwardedEntries forwarded;
+    private final DeferredAppends deferred;
     private final long clusterId;
     private final int selfId;
 
@@ -81,7 +82,8 @@ final class Inbox implements Transport.FrameHandler {
 
     Inbox(RaftCore core, RaftLog log, Links links, Outbox outbox, StateChecks checks, QuorumTrouble trouble,
           SnapshotReceiver receiver, SnapshotSender sender, Reads reads, Optional<ClusterTime> time, Storage storage,
-          Credentials credentials, Greetings greetings, ForwardedEntries forwarded) {
+          Credentials credentials, Greetings greetings, ForwardedEntries forwarded, DeferredAppends deferred) {
+        this.deferred = deferred;
         this.forwarded = forwarded;
         this.time = time;
         this.reads = reads;
@@ -208,9 +210,9 @@ final class Inbox implements Transport.FrameHandler {
 
     private void dispatch(DirectBuffer buffer, int offset, int end) {
         switch (header.templateId()) {
-            case AppendEntriesDecoder.TEMPLATE_ID -> onAppendEntries(buffer, end);
+            case AppendEntriesDecoder.TEMPLATE_ID -> onAppendEntries(buffer, offset, end);
             case AppendResultDecoder.TEMPLATE_ID -> onAppendResult(end);
-            case AppendPartDecoder.TEMPLATE_ID -> onAppendPart(buffer, end);
+            case AppendPartDecoder.TEMPLATE_ID -> onAppendPart(buffer, offset, end);
             case RequestVoteDecoder.TEMPLATE_ID -> {
                 if (requestVote.preVote() == BooleanType.NO) { // else the term is one that it is not in
                     links.promises(row, requestVote.term(), 0);
@@ -295,7 +297,7 @@ final class Inbox implements Transport.FrameHandler {
         }
     }
 
-    private void onAppendEntries(DirectBuffer buffer, int end) {
+    private void onAppendEntries(DirectBuffer buffer, int offset, int end) {
         received.clear(buffer);
         if (appendEntries.limit() + AppendEntriesDecoder.EntriesDecoder.HEADER_SIZE > end) {
             dropped++;
@@ -325,17 +327,25 @@ final class Inbox implements Transport.FrameHandler {
             received.add(term, entries.kind(), commandOffset, commandLength);
             entries.skipCommand();
         }
+        // Heartbeats pass. An empty message that follows deferred entries would be rejected ahead of them.
+        if ((received.count() > 0 || (deferred.areWaiting() && appendEntries.prevLogIndex() > core.lastIndex()))
+            && deferred.defer(buffer, offset, end - offset, received.totalBytes())) {
+            return;
+        }
         links.promises(row, appendEntries.term(), appendEntries.durableIndex());
         checks.agreed(appendEntries.agreedIndex(), appendEntries.agreedHash());
         append(appendEntries.term(), appendEntries.round(), appendEntries.prevLogIndex(), appendEntries.prevLogTerm(),
             appendEntries.leaderCommit());
     }
 
-    private void onAppendPart(DirectBuffer buffer, int end) {
+    private void onAppendPart(DirectBuffer buffer, int offset, int end) {
         final int partOffset = appendPart.limit() + AppendPartDecoder.partHeaderLength();
         final int partLength = partOffset <= end ? appendPart.partLength() : -1;
         if (partLength < 0 || partLength > end - partOffset || appendPart.commandLength() > log.maxCommandLength()) {
             dropped++;
+            return;
+        }
+        if (deferred.defer(buffer, offset, end - offset, appendPart.commandLength())) {
             return;
         }
         final boolean whole = assembly.add(envelope.from(), appendPart.term(), appendPart.prevLogIndex() + 1,

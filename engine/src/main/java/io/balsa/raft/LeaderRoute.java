@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.spi.Transport;
 
 /** Carries session entries to the leader: over the network, or directly where this member leads. */
 final class LeaderRoute {
@@ -13,6 +14,7 @@ final class LeaderRoute {
     private final ForwardedEntries own;
     private int leader = NONE;
     private long term;
+    private long forwardedBytes;
     private volatile SubmitOutcome.Reason obstacle = SubmitOutcome.Reason.NO_LEADER;
 
     LeaderRoute(RaftCore core, Links links, Credentials credentials, Outbox outbox, ForwardedEntries own) {
@@ -59,6 +61,35 @@ final class LeaderRoute {
         if (core.takesCommands()) {
             return own.offerOwn(entry) ? entry.length : 0;
         }
-        return outbox.forward(links.rowOf(leader), ticket, entry, offset);
+        final int reached = outbox.forward(links.rowOf(leader), ticket, entry, offset);
+        forwardedBytes += reached - offset;
+        return reached;
+    }
+
+    /** How many bytes of entries the transport has taken so far. */
+    long forwardedBytes() {
+        return forwardedBytes;
+    }
+
+    /** How many of {@link #forwardedBytes} the transport has delivered or given up, at least. */
+    long settledBytes() {
+        final int row = leaderRow();
+        return forwardedBytes - (row < 0 ? 0 : outbox.undeliveredBytes(row, Transport.APPEND));
+    }
+
+    long roundTripNs() {
+        final int row = leaderRow();
+        return row < 0 ? 0 : links.roundTripNs(row);
+    }
+
+    /** How far the leader's log is known to reach. Its heartbeats tell that ahead of the entries. */
+    long leaderIndex() {
+        final int row = leaderRow();
+        return Math.max(core.lastIndex(), row < 0 ? 0 : links.promisedIndex(row, term));
+    }
+
+    /** Negative unless another member leads. */
+    private int leaderRow() {
+        return leader == NONE ? -1 : links.rowOf(leader);
     }
 }

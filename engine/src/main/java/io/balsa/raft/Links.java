@@ -36,6 +36,7 @@ final class Links implements Rows.Table {
     private final boolean[] answered = new boolean[Rows.MAX];
     private final long[] greetedNs = new long[Rows.MAX];
     private final long[] heardNs = new long[Rows.MAX];
+    private final long[] roundTripNs = new long[Rows.MAX];
     private final long ownBoot;
     private final long greetingNs;
     private final long startNs;
@@ -59,6 +60,7 @@ final class Links implements Rows.Table {
         answered[row] = false;
         greetedNs[row] = startNs - greetingNs;
         heardNs[row] = startNs;
+        roundTripNs[row] = 0;
     }
 
     long ownBoot() {
@@ -100,9 +102,22 @@ final class Links implements Rows.Table {
         return olderCopy[row];
     }
 
+    /** Of the path to this peer, 0 if unknown. */
+    long roundTripNs(int row) {
+        return roundTripNs[row];
+    }
+
+    void onRoundTrip(int row, long measuredNs) {
+        roundTripNs[row] = measuredNs;
+    }
+
     /** This peer has spoken to our present run, so it hears us. */
     void heard(int row, long nowNs) {
         heardNs[row] = nowNs;
+    }
+
+    long heardNs(int row) {
+        return heardNs[row];
     }
 
     /** Whether this peer has not spoken to our present run for {@code patienceNs}, though it may greet any run. */
@@ -118,6 +133,11 @@ final class Links implements Rows.Table {
         } else if (term == promisedTerm[row] && durableIndex > promisedIndex[row]) {
             promisedIndex[row] = durableIndex;
         }
+    }
+
+    /** Up to where this peer has said in this term that its log is durable; 0 if it has said nothing. */
+    long promisedIndex(int row, long term) {
+        return promisedTerm[row] == term ? promisedIndex[row] : 0;
     }
 
     /** Whether a message from run {@code fromBoot} to run {@code toBoot} belongs to the present. May learn the run. */
@@ -193,17 +213,21 @@ final class Links implements Rows.Table {
     long greetingDueNs() {
         long dueNs = Long.MAX_VALUE;
         for (int row = 0; row < rows.count(); row++) {
-            dueNs = isFree(row) || answered[row] ? dueNs : Math.min(dueNs, greetedNs[row] + greetingNs);
+            dueNs = isFree(row) || answered[row] ? dueNs : Math.min(dueNs, nextGreetingNs(row));
         }
         return dueNs;
     }
 
     /** Greetings to one peer are spaced out; true means that one goes out now. */
     boolean mayGreet(int row, long nowNs) {
-        if (nowNs - greetedNs[row] < greetingNs) {
+        if (nowNs < nextGreetingNs(row)) {
             return false;
         }
         greetedNs[row] = nowNs;
         return true;
+    }
+
+    private long nextGreetingNs(int row) {
+        return greetedNs[row] + greetingNs + roundTripNs[row];
     }
 }

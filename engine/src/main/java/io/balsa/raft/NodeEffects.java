@@ -29,6 +29,7 @@ final class NodeEffects implements Effects, Rows.Table {
     private final Credentials credentials;
     private final Whereabouts whereabouts;
     private final NodeEvents events;
+    private final Attendance attendance;
 
     private Proposals<?> proposals;
     private Reads reads;
@@ -38,7 +39,8 @@ final class NodeEffects implements Effects, Rows.Table {
 
     NodeEffects(RaftLog log, VoteStore votes, Links links, Outbox outbox, int windowBytes, Applier<?> applier,
                 StateChecks checks, SnapshotSender sender, Stages stages, Credentials credentials,
-                Whereabouts whereabouts, Members newest, NodeEvents events) {
+                Whereabouts whereabouts, Members newest, NodeEvents events, Attendance attendance) {
+        this.attendance = attendance;
         this.events = events;
         this.credentials = credentials;
         this.whereabouts = whereabouts;
@@ -132,7 +134,7 @@ final class NodeEffects implements Effects, Rows.Table {
     public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
         final int row = links.rowOf(to);
         if (links.isKnown(row) && credentials.knowsLevel(row)) {
-            sender.send(row, term, nextIndex, nowNs);
+            sender.send(row, term, nextIndex, credentials.snapshotRoom(row), nowNs);
         }
     }
 
@@ -173,10 +175,10 @@ final class NodeEffects implements Effects, Rows.Table {
         if (!links.isKnown(row) || !credentials.knowsLevel(row)) {
             return NOT_CONNECTED;
         }
-        sender.onEntries(row, prevLogIndex); // a follower that can take entries needs no snapshot
         final Window window = windows[row];
-        window.advance(matchIndex, prevLogIndex);
-        if (lastIndex > prevLogIndex && !window.hasRoom()) {
+        sender.onEntries(row, matchIndex, window.advance(matchIndex, prevLogIndex));
+        if (lastIndex > prevLogIndex && !window.hasRoom()
+            && !window.hasRoom(outbox.undeliveredBytes(row, Transport.APPEND))) {
             return NOT_NOW;
         }
         final int code = outbox.appendEntries(row, term, round, prevLogIndex, prevLogTerm, leaderCommit, lastIndex);
@@ -184,12 +186,18 @@ final class NodeEffects implements Effects, Rows.Table {
             case Transport.ACCEPTED -> {
                 if (outbox.lastPacked() > prevLogIndex) {
                     window.sent(outbox.lastPacked(), outbox.bytesSent());
+                    sender.onSent(row, outbox.lastPacked());
                 }
                 yield outbox.lastPacked();
             }
             case Transport.NOT_CONNECTED -> NOT_CONNECTED;
             default -> NOT_NOW;
         };
+    }
+
+    @Override
+    public boolean isDelivering(int to) {
+        return outbox.undeliveredBytes(links.rowOf(to), Transport.APPEND) > 0;
     }
 
     @Override
@@ -221,6 +229,11 @@ final class NodeEffects implements Effects, Rows.Table {
     @Override
     public void readsConfirmed(long round) {
         reads.confirm(round);
+    }
+
+    @Override
+    public void quorumLost(long nowNs) {
+        attendance.onQuorumLost(newest, nowNs);
     }
 
     /** Callers that wait on this node's leadership are told at once that it is over. */

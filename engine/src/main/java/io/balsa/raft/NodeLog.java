@@ -28,6 +28,11 @@ final class NodeLog {
         this.nodeName = nodeName;
     }
 
+    /** Logs that a trouble is over. Any thread. */
+    void info(String message) {
+        log(new Line(System.Logger.Level.INFO, nodeName + ": " + message, null));
+    }
+
     /** As below, without a trace. */
     void warn(String message) {
         warn(message, null);

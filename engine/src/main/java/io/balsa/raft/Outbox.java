@@ -27,6 +27,7 @@ import io.balsa.raft.wire.SnapshotResultEncoder;
 import io.balsa.raft.wire.TimeoutNowEncoder;
 import io.balsa.raft.wire.VoteEncoder;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -38,6 +39,19 @@ final class Outbox implements Rows.Table {
     interface Words {
         /** Adds them to a greeting for the peer in this row, {@code advertised} among them. */
         void writeTo(HelloEncoder hello, int row, String advertised);
+    }
+
+    /** The entry that one peer is sent in parts. */
+    private static final class LongEntry {
+        /** Made when the transport refuses a part: the log would read and verify the whole entry for each attempt. */
+        private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
+        /** 0 unless parts are left to send. */
+        private long index;
+        private long leaderTerm;
+        private long term;
+        private byte kind;
+        private int length;
+        private int sent;
     }
 
     private static final int ENTRY_OVERHEAD = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength()
@@ -73,16 +87,13 @@ final class Outbox implements Rows.Table {
     private final InstallSnapshotEncoder installSnapshot = new InstallSnapshotEncoder();
     private final SnapshotResultEncoder snapshotResult = new SnapshotResultEncoder();
     private final RaftLog.EntryConsumer packEntry = this::packEntry;
-    private final RaftLog.EntryConsumer sendParts = this::sendParts;
+    private final RaftLog.EntryConsumer beginParts = this::beginParts;
 
     private AppendEntriesEncoder.EntriesEncoder entries;
     private long packed;
     private int bytesSent;
 
-    // The long entry being sent in parts, one for each row of links: where it stands.
-    private final long[] partIndex = new long[Rows.MAX];
-    private final long[] partTerm = new long[Rows.MAX];
-    private final int[] partOffset = new int[Rows.MAX];
+    private final LongEntry[] longEntries = new LongEntry[Rows.MAX];
     private int partRow;
     private int partsCode;
 
@@ -117,9 +128,7 @@ final class Outbox implements Rows.Table {
 
     @Override
     public void clear(int row) {
-        partIndex[row] = 0;
-        partTerm[row] = 0;
-        partOffset[row] = 0;
+        longEntries[row] = new LongEntry();
     }
 
     void hello(int row, boolean answer) {
@@ -141,9 +150,9 @@ final class Outbox implements Rows.Table {
         send(row, Transport.CONTROL, hello.limit());
     }
 
-    /** Sets the flags of greetings; see {@link Credentials#HAS_SESSIONS}. */
+    /** Adds flags to greetings; see {@link Credentials#HAS_SESSIONS}. */
     void greetWith(long flags) {
-        helloFlags = flags;
+        helloFlags |= flags;
     }
 
     /** Whether this node votes and counts: said with every answer to a leader. */
@@ -254,6 +263,11 @@ final class Outbox implements Rows.Table {
         return sent;
     }
 
+    /** As {@link Transport#undeliveredBytes}. */
+    long undeliveredBytes(int row, int stream) {
+        return links.isKnown(row) ? transport.undeliveredBytes(links.id(row), stream) : 0;
+    }
+
     /** How many bytes of a snapshot go into one message. */
     int maxSnapshotBytes() {
         return maxSnapshotBytes;
@@ -293,6 +307,8 @@ final class Outbox implements Rows.Table {
         packed = prevLogIndex;
         if (lastIndex == prevLogIndex) {
             appendEntries.entriesCount(0);
+        } else if (isHalfSent(row, term, prevLogIndex + 1)) {
+            return appendInParts(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
         } else {
             final long count =
                 Math.min(lastIndex - prevLogIndex, AppendEntriesEncoder.EntriesEncoder.countMaxValue());
@@ -327,41 +343,57 @@ final class Outbox implements Rows.Table {
     }
 
     private int appendInParts(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
-        if (partIndex[row] != prevLogIndex + 1 || partTerm[row] != term) {
-            partIndex[row] = prevLogIndex + 1;
-            partTerm[row] = term;
-            partOffset[row] = 0;
-        }
         address(appendPart.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendPart.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
             .leaderCommit(leaderCommit);
         partRow = row;
-        log.read(prevLogIndex + 1, prevLogIndex + 1, sendParts);
-        if (partsCode != Transport.BACK_PRESSURED) {
-            partIndex[row] = 0; // whoever asks for this entry again gets it from its first part
+        final LongEntry entry = longEntries[row];
+        if (isHalfSent(row, term, prevLogIndex + 1)) {
+            sendParts(entry, entry.copy, 0);
+        } else {
+            entry.leaderTerm = term;
+            log.read(prevLogIndex + 1, prevLogIndex + 1, beginParts);
         }
+        // Whoever asks again for an entry that has left, or was cut off, gets it from its first part.
+        entry.index = partsCode == Transport.BACK_PRESSURED ? prevLogIndex + 1 : 0;
         if (partsCode == Transport.ACCEPTED) {
             packed = prevLogIndex + 1;
         }
         return partsCode;
     }
 
-    private boolean sendParts(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
+    private boolean isHalfSent(int row, long leaderTerm, long index) {
+        return longEntries[row].index == index && longEntries[row].leaderTerm == leaderTerm;
+    }
+
+    private boolean beginParts(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
+        final LongEntry entry = longEntries[partRow];
+        entry.term = term;
+        entry.kind = kind;
+        entry.length = length;
+        entry.sent = 0;
+        sendParts(entry, buffer, offset);
+        if (partsCode == Transport.BACK_PRESSURED) {
+            entry.copy.putBytes(entry.sent, buffer, offset + entry.sent, length - entry.sent);
+        }
+        return true;
+    }
+
+    private void sendParts(LongEntry entry, DirectBuffer buffer, int offset) {
         final int fixed = MessageHeaderEncoder.ENCODED_LENGTH + AppendPartEncoder.BLOCK_LENGTH;
         final int room = maxAppendFrame - fixed - AppendPartEncoder.partHeaderLength();
-        while (partOffset[partRow] < length) {
-            final int part = Math.min(room, length - partOffset[partRow]);
+        while (entry.sent < entry.length) {
+            final int part = Math.min(room, entry.length - entry.sent);
             appendPart.limit(fixed);
-            appendPart.entryTerm(term).kind(kind).commandLength(length).partOffset(partOffset[partRow])
-                .putPart(buffer, offset + partOffset[partRow], part);
+            appendPart.entryTerm(entry.term).kind(entry.kind).commandLength(entry.length).partOffset(entry.sent)
+                .putPart(buffer, offset + entry.sent, part);
             partsCode = send(partRow, Transport.APPEND, appendPart.limit());
             if (partsCode != Transport.ACCEPTED) {
-                return false;
+                return;
             }
-            partOffset[partRow] += part;
+            entry.sent += part;
         }
-        bytesSent = length;
-        return true;
+        bytesSent = entry.length;
     }
 
     private void beginAppend(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {

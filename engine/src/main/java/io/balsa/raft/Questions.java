@@ -41,7 +41,7 @@ final class Questions {
     private boolean isOpen;
     private boolean isWanted;
     private long openedNs;
-    private long sentNs;
+    private long overdueNs;
     private int asked = NOBODY;
     /** Where this node leads: the read that it has asked of itself, 0 if none, and up to where all was committed. */
     private long ownTicket;
@@ -49,7 +49,7 @@ final class Questions {
     private long confirmedRound;
 
     /**
-     * @param repeatNs   a question is sent again so often until it is answered
+     * @param repeatNs   a question is sent again when its answer is this late
      * @param patienceNs callers wait so long for an answer; without a leader there is none
      */
     Questions(RaftCore core, Links links, Outbox outbox, Callers callers, Freshness freshness, int maxPending,
@@ -91,9 +91,9 @@ final class Questions {
             openedNs = nowNs;
             asked = NOBODY;
         }
-        if (isOpen && (asked != core.leaderId() || nowNs - sentNs >= repeatNs)) {
+        if (isOpen && (asked != core.leaderId() || nowNs >= overdueNs)) {
             asked = core.leaderId();
-            sentNs = nowNs;
+            overdueNs = nowNs + repeatNs;
             send();
         }
     }
@@ -105,6 +105,7 @@ final class Questions {
         final int row = links.rowOf(asked);
         if (row >= 0) {
             outbox.readQuestion(row, number);
+            overdueNs += 2 * links.roundTripNs(row); // to the leader, and from there to a majority
         } else if (ownTicket == 0 && core.role() == Role.LEADER) {
             ownTicket = core.requestRead();
             ownIndex = core.readIndex();
@@ -173,6 +174,6 @@ final class Questions {
 
     /** When {@link #look} has something to do although nothing has come. */
     long dueNs() {
-        return isOpen ? sentNs + repeatNs : Long.MAX_VALUE;
+        return isOpen ? overdueNs : Long.MAX_VALUE;
     }
 }

@@ -64,7 +64,10 @@ public final class RaftAgent<R> {
     private final Snapshots snapshots;
     private final Stages stages;
     private final NodeMeters meters;
+    private final SnapshotSender sender;
     private final SnapshotReceiver receiver;
+    private final DeferredAppends deferred;
+    private final Attendance attendance;
     private final OffLoop offLoop;
     private final Outbox outbox;
     private final Inbox inbox;
@@ -133,6 +136,9 @@ public final class RaftAgent<R> {
         final Whereabouts whereabouts = new Whereabouts(transport, rows, config.nodeId());
         outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
             identity.storeId(), identity.voter(), config.advertise());
+        outbox.greetWith(Credentials.HAS_SNAPSHOT_ROOM);
+        deferred = new DeferredAppends(log, config.windowBytes());
+        attendance = new Attendance(links, transport, config.electionTimeout().toNanos());
         offLoop = new OffLoop(offLoopExecutor);
         snapshots = new Snapshots(config, log, storage.snapshots(), offLoop.new Lane(), events);
         final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;
@@ -142,14 +148,14 @@ public final class RaftAgent<R> {
             clock, config.applyBudget().toNanos(),
             config.heartbeatInterval().toNanos() / 2);
 
-        final SnapshotSender sender = new SnapshotSender(outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
-            rows, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log::lastIndex);
+        sender = new SnapshotSender(outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
+            links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
         snapshots.nameMembersBy(configurations);
         firstIndex = log.firstIndex();
         snapshots.newest().ifPresent(applier::restore);
         final Slots slots = new Slots(config.maxPending());
         effects = new NodeEffects(log, storage.votes(), links, outbox, config.windowBytes(), applier, checks,
-            sender, stages, credentials, whereabouts, members, events);
+            sender, stages, credentials, whereabouts, members, events, attendance);
         core = new RaftCore(settings, rows, configurations, storage.votes().currentTerm(), storage.votes().votedFor(),
             recovered.terms(), snapshots.newest().map(Snapshot::index).orElse(0L), effects, random, nowNs);
         credentials.configured(members);
@@ -189,7 +195,7 @@ public final class RaftAgent<R> {
         inbox =
             new Inbox(core, log, links, outbox, checks, trouble, receiver, sender, reads, time, storage, credentials,
                 new Greetings(core, links, outbox, trouble, storage, credentials, whereabouts, configurations),
-                forwarded);
+                forwarded, deferred);
         outbox.introduceItself(
             new Introduction(core, configurations, credentials, whereabouts, identity, recovers, level, address),
             core::persistedIndex);
@@ -223,6 +229,7 @@ public final class RaftAgent<R> {
         work += log.pollPersisted(onPersisted);
         work += offLoop.deliver();
         lookAtTheDisk();
+        work += deferred.replay(inbox, FRAMES_PER_CYCLE);
         work += transport.poll(inbox, FRAMES_PER_CYCLE);
         work += proposals.drain(PROPOSALS_PER_CYCLE);
         if (submissions != null) {
@@ -237,6 +244,9 @@ public final class RaftAgent<R> {
         reads.look();
         core.onTime(cycleNowNs);
         reads.tell();
+        if (askedForRoomNs == cycleNowNs) { // once in a heartbeat interval
+            attendance.look(core.role() == Role.LEADER, newestMembers(), cycleNowNs);
+        }
         work += forwarded == null ? 0 : forwarded.announceCommits();
         work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
         if (outbox.hasSpoken()) {
@@ -294,10 +304,11 @@ public final class RaftAgent<R> {
             outbox.diskIsFull(full);
             events.disk(full, log);
             receiver.dropWhatIsOvertaken();
+            acquaintance.readRoundTrips();
             acquaintance.lookForSilentPeers(nowNs);
             registrar.look(nowNs);
             if (submissions != null) {
-                submissions.checkTimers(nowNs, core.lastIndex(), applier.appliedIndex());
+                submissions.checkTimers(nowNs, applier.appliedIndex());
             }
             trouble.look(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
         }
@@ -392,13 +403,14 @@ public final class RaftAgent<R> {
         if (proposals.isWaitedFor() || changes.areWaitedFor() || handOvers.areWaitedFor()) {
             return BUSY_NS;
         }
-        if (submissions != null && (submissions.haveUnsent() || forwarded.areWaiting())) {
+        if (deferred.areWaiting() || (forwarded != null && forwarded.areWaiting())) {
             return BUSY_NS;
         }
         final long dueNs = Math.min(Math.min(core.dueNs(nowNs), links.greetingDueNs()),
             Math.min(Math.min(reads.dueNs(), proposals.dueNs()),
                 askedForRoomNs + config.heartbeatInterval().toNanos()));
-        return Math.max(dueNs - nowNs, BUSY_NS);
+        final long sendNs = Math.min(sender.dueNs(nowNs), submissions == null ? dueNs : submissions.dueNs(nowNs));
+        return Math.max(Math.min(dueNs, sendNs) - nowNs, BUSY_NS);
     }
 
     /**
@@ -464,6 +476,10 @@ public final class RaftAgent<R> {
     /** How the members' states differ, where an operator should hear of it, or null. Any thread. */
     String stateTrouble() {
         return checks.worthTelling();
+    }
+
+    Attendance attendance() {
+        return attendance;
     }
 
     /** Describes the first sender of another cluster, or is null. Any thread. */

@@ -25,8 +25,8 @@ import org.jspecify.annotations.NullMarked;
  *                          can be served; off only where a test fixes the indexes of commands
  * @param maxCommandBytes   a longer command is refused with {@link Outcome.Reason#TOO_LARGE}; at most
  *                          {@link RaftLog#MAX_COMMAND_BYTES}, and no more than this node's log takes
- * @param windowBytes       per follower, how many bytes of entries may be sent and not yet durable over there; at
- *                          least 64 KiB, 4 MiB by default; a follower takes one window in a round trip at most
+ * @param windowBytes       per follower, how many bytes of entries may be sent and not yet durable over there, beside
+ *                          those that the transport is still delivering; at least 64 KiB, 4 MiB by default
  * @param proposalBytes     how many bytes of commands may wait for the loop thread; a power of two, 16 MiB by
  *                          default; at least 8 times ({@code maxCommandBytes} + 64), for the ring that holds them
  * @param maxPending        how many commands and reads may be under way at once, and as many submitted ones; 1 to
@@ -40,8 +40,8 @@ import org.jspecify.annotations.NullMarked;
  *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much
  * @param keepLogBytes      how much of the log before the newest snapshot is kept, for followers that lag behind;
  *                          64 MiB by default
- * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 64 MiB by default,
- *                          which leaves network and disk to the log
+ * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 128 MiB by default,
+ *                          which fills 1 Gbit/s and leaves the rest of a faster network to the log
  * @param diskStallTimeout  a leader whose own disk has made nothing durable for this long steps down; until then
  *                          commits go on through the followers; 10 ms to a day, 5 s by default
  * @param advertise         a short text shown to peers in their {@link RaftStatus}, such as this node's client address
@@ -174,7 +174,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private int stateHashEvery = 1024;
         private long snapshotEveryBytes = 256 << 20;
         private long keepLogBytes = 64 << 20;
-        private long snapshotBytesPerSecond = 64 << 20;
+        private long snapshotBytesPerSecond = 128 << 20;
         private Duration diskStallTimeout = Duration.ofSeconds(5);
         private String advertise = "";
         private boolean unsafeRecovery;

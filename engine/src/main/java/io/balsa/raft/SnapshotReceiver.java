@@ -1,20 +1,29 @@
 package io.balsa.raft;
 
+import java.util.List;
+
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * The follower's side of InstallSnapshot (Figure 13): gathers the bytes, has them written beside the loop, and tells
  * the core when the whole snapshot is durable. What has been written of a snapshot stays good when messages are lost
  * and when another leader goes on with the same one.
+ *
+ * <p>Senders of earlier versions go back whenever an answer repeats a position. So a position is repeated only when the
+ * sender asks, once for a gap, and when the sender may wait for room.
  */
 final class SnapshotReceiver {
-    private static final int MOST_BUFFERED = 2 * SnapshotSender.WINDOW;
+    /** The most unwritten bytes. They gather only when the disk stalls while a long, fast path is full. */
+    static final int MOST_BUFFERED = 32 << 20;
+    /** Receivers of all versions buffer this much. */
+    static final int LEAST_BUFFERED = 2 << 20;
+    /** Senders of all versions go on while fewer bytes are unwritten. */
+    private static final int LEAST_WINDOW = 1 << 20;
 
     private final RaftCore core;
     private final Outbox outbox;
@@ -36,10 +45,11 @@ final class SnapshotReceiver {
     private long received;
     /** How much of that the store has taken: the rest is in the buffers here. */
     private long written;
-    // One buffer fills while the other is written; each grows to take all that a sender may have ahead.
-    private ExpandableArrayBuffer filling = new ExpandableArrayBuffer();
-    private ExpandableArrayBuffer spare = new ExpandableArrayBuffer();
-    private int filled;
+    private final UnwrittenBytes unwritten = new UnwrittenBytes();
+    /** What the last answer said. */
+    private long toldReceived;
+    private long toldWritten;
+    private boolean gapIsTold;
     private boolean writing;
     /** Is on the disk, and not installed yet; null nearly always. */
     private Snapshot arrived;
@@ -83,7 +93,11 @@ final class SnapshotReceiver {
         }
         if (length > 0 && position == received) {
             take(bytes, offset, length);
-        } else {
+        } else if (length == 0) {
+            gapIsTold = false;
+            tell();
+        } else if (position > received && !gapIsTold) {
+            gapIsTold = toldReceived == received;
             tell();
         }
     }
@@ -99,7 +113,9 @@ final class SnapshotReceiver {
         wanted = snapshot;
         wantedTerm = term;
         incoming = null;
-        filled = 0;
+        unwritten.clear();
+        toldReceived = -1;
+        gapIsTold = false;
         lane.run(() -> store.receive(snapshot), ready -> {
             if (thisAttempt == attempt) {
                 incoming = ready;
@@ -111,36 +127,33 @@ final class SnapshotReceiver {
     }
 
     private void take(DirectBuffer bytes, int offset, int length) {
-        if (filled + length > MOST_BUFFERED || received + length > wanted.length()) {
+        if (received - written + length > MOST_BUFFERED || received + length > wanted.length()) {
             return; // more than was asked for: as good as lost on the way
         }
-        filling.putBytes(filled, bytes, offset, length);
-        filled += length;
+        unwritten.add(bytes, offset, length);
+        gapIsTold = false;
         received += length;
         write();
     }
 
     /** What came in during the last write is written next. */
     private void write() {
-        if (writing || filled == 0) {
+        if (writing || unwritten.isEmpty()) {
             return;
         }
         writing = true;
         final long thisAttempt = attempt;
         final Snapshot snapshot = wanted;
         final SnapshotStore.Receiving into = incoming;
-        final ExpandableArrayBuffer block = filling;
-        final int length = filled;
-        filling = spare;
-        spare = block;
-        filled = 0;
+        final List<UnwrittenBytes.Block> blocks = unwritten.take();
         lane.run(() -> {
-            into.write(block, 0, length);
+            blocks.forEach(block -> block.writeTo(into));
             return into.position();
         }, position -> {
             writing = false;
             if (incoming == into) { // else another reception has begun meanwhile, and waits for this turn
                 written = position;
+                unwritten.reuse(blocks);
             }
             if (incoming != null) {
                 proceed();
@@ -153,7 +166,9 @@ final class SnapshotReceiver {
 
     private void proceed() {
         snapshots.onItsWay(written, wanted.length());
-        tell();
+        if (received != toldReceived || received - toldWritten >= LEAST_WINDOW || received == wanted.length()) {
+            tell();
+        }
         if (written == wanted.length()) {
             complete();
         } else {
@@ -239,13 +254,13 @@ final class SnapshotReceiver {
             snapshots.onItsWay(0, 0);
             wanted = null;
             incoming = null;
-            filled = 0;
-            filling = new ExpandableArrayBuffer();
-            spare = new ExpandableArrayBuffer();
+            unwritten.clear();
         }
     }
 
     private void tell() {
+        toldReceived = received;
+        toldWritten = written;
         final int row = links.rowOf(senderId);
         if (row >= 0) { // else it was forgotten while the disk wrote
             outbox.snapshotResult(row, core.currentTerm(), wanted.index(), wanted.contentHash(), received, written);

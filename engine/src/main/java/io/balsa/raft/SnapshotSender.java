@@ -3,10 +3,10 @@ package io.balsa.raft;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.function.LongSupplier;
 
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Transport;
@@ -16,12 +16,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The leader's side of InstallSnapshot (Figure 13), one transfer per follower: asks how far the follower has got with
  * this very snapshot, goes on from there, a window ahead of what it has written, and starts over only where the
  * follower says so. At a pace that leaves network and processor to what commits meanwhile.
+ *
+ * <p>Answers lag behind the bytes on the path, so none of them proves a loss. A sender in doubt pauses until the
+ * transport has delivered all, asks again, and goes back only as far as that answer says.
  */
 final class SnapshotSender implements Rows.Table {
-    /** How much may be sent that the follower has not written yet; it keeps room for twice as much. */
-    static final int WINDOW = 1 << 20;
-    private static final int BLOCK = 256 << 10;
-    private static final long REWIND_NS = 10_000_000;
+    /** How much may be delivered that the follower has not written yet. What is still on the path comes on top. */
+    static final int WINDOW = 4 << 20;
+    /** After this time and a round trip, the answers to all that was delivered have arrived. */
+    private static final long SETTLE_NS = 10_000_000;
     /** Pacing looks back no further: a transfer that was held up does not make up for it in a burst. */
     private static final long BURST_NS = 5_000_000;
     /** The transport may have to open a way to the follower first, or be full. */
@@ -35,27 +38,23 @@ final class SnapshotSender implements Rows.Table {
     private final long bytesPerSecond;
     private final long silenceNs;
     private final Transfer[] transfers = new Transfer[Rows.MAX];
-    /** Where a follower has caught up that was sent a snapshot; what it needs until then is held. */
-    private final long[] caughtUpAt = new long[Rows.MAX];
     private final long[] failedNs = new long[Rows.MAX];
-    private final LongSupplier lastIndex;
-    private final Rows rows;
+    private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
+    private final RaftLog log;
+    private final Links links;
 
-    /**
-     * @param silenceNs how long to wait for an answer before asking again
-     * @param lastIndex where the log ends now
-     */
-    SnapshotSender(Outbox outbox, SnapshotStore store, Snapshots snapshots, OffLoop.Lane lane, Rows rows,
-                   long bytesPerSecond, long silenceNs, LongSupplier lastIndex) {
+    /** @param silenceNs how long to wait for an answer before asking again */
+    SnapshotSender(Outbox outbox, SnapshotStore store, Snapshots snapshots, OffLoop.Lane lane, Links links,
+                   long bytesPerSecond, long silenceNs, RaftLog log) {
         this.outbox = outbox;
         this.store = store;
         this.snapshots = snapshots;
         this.lane = lane;
         this.bytesPerSecond = bytesPerSecond;
         this.silenceNs = silenceNs;
-        this.lastIndex = lastIndex;
-        this.rows = rows;
-        rows.register(this);
+        this.log = log;
+        this.links = links;
+        links.rows().register(this);
     }
 
     @Override
@@ -64,79 +63,80 @@ final class SnapshotSender implements Rows.Table {
         stop(row);
     }
 
-    private static final class Transfer {
+    private enum Step { TO_ASK, ASKED, STREAMING, IN_DOUBT }
+
+    private final class Transfer {
         private final Snapshot snapshot;
-        private boolean answered;
+        private final SnapshotBlocks blocks;
+        private Step step = Step.TO_ASK;
+        private boolean wasAnswered;
         /** The follower wants this byte next: all before it is there, written or about to be. */
         private long wanted;
         private long written;
         private long next;
         private long heardNs;
-        private long askedNs;
-        private long rewoundNs;
+        /** When the follower was last heard or asked, or the transport was last seen to hold bytes for it. */
+        private long activeNs;
         private long pacedNs;
 
-        private final UnsafeBuffer block;
-        private long blockFrom;
-        private int blockLength;
-        private boolean reading;
-
-        private Transfer(Snapshot snapshot, long nowNs) {
+        private Transfer(int row, Snapshot snapshot, long nowNs) {
             this.snapshot = snapshot;
-            block = new UnsafeBuffer(new byte[(int) Math.min(BLOCK, snapshot.length())]);
+            blocks = new SnapshotBlocks(store, lane, snapshot, cause -> giveUp(row, this, cause));
             heardNs = nowNs;
             pacedNs = nowNs;
-            rewoundNs = nowNs - REWIND_NS;
-        }
-
-        private boolean holds(long position) {
-            return position >= blockFrom && position < blockFrom + blockLength;
         }
     }
 
-    /** Sends a little more to this follower, in every cycle that finds it in need. */
-    void send(int row, long term, long nextIndex, long nowNs) {
-        if (transfers[row] == null || transfers[row].snapshot.index() < nextIndex) {
-            begin(row, term, nowNs);
-        } else if (nowNs - transfers[row].heardNs >= silenceNs) {
-            if (nowNs - transfers[row].askedNs >= silenceNs) {
-                transfers[row].answered = false;
-                ask(row, term, nowNs);
-            }
-        } else if (transfers[row].answered) {
-            stream(transfers[row], row, term, nowNs);
+    /**
+     * Sends a little more to this follower, in every cycle that finds it in need.
+     *
+     * @param room how many unwritten bytes the follower buffers
+     */
+    void send(int row, long term, long nextIndex, int room, long nowNs) {
+        if ((transfers[row] == null || transfers[row].snapshot.index() < nextIndex) && !begin(row, nowNs)) {
+            return;
+        }
+        final Transfer transfer = transfers[row];
+        final long undelivered = outbox.undeliveredBytes(row, Transport.SNAPSHOT);
+        if (undelivered > 0) {
+            transfer.activeNs = nowNs;
+        }
+        final long waitNs = switch (transfer.step) {
+            case TO_ASK -> REFUSED_NS;
+            case IN_DOUBT -> SETTLE_NS + links.roundTripNs(row);
+            case ASKED, STREAMING -> silenceNs + links.roundTripNs(row);
+        };
+        if (nowNs - transfer.activeNs >= waitNs) {
+            final int code = outbox.installSnapshot(row, term, transfer.snapshot, 0, nothing, 0, 0);
+            transfer.step = code == Transport.ACCEPTED ? Step.ASKED : Step.TO_ASK;
+            transfer.activeNs = nowNs;
+        } else if (transfer.step == Step.STREAMING) {
+            stream(transfer, row, term, transfer.written + Math.min(room, WINDOW + undelivered), nowNs);
         }
     }
 
-    private void begin(int row, long term, long nowNs) {
-        if (failedNs[row] == NEVER || nowNs - failedNs[row] >= silenceNs) {
-            failedNs[row] = NEVER;
-            // A leader whose log has lost its front has a snapshot that stands for it.
-            transfers[row] = new Transfer(snapshots.newest().orElseThrow(), nowNs);
-            caughtUpAt[row] = Long.MAX_VALUE;
-            snapshots.hold(row, transfers[row].snapshot);
-            ask(row, term, nowNs);
+    private boolean begin(int row, long nowNs) {
+        if (failedNs[row] != NEVER && nowNs - failedNs[row] < silenceNs) {
+            return false;
         }
+        failedNs[row] = NEVER;
+        // A leader whose log has lost its front has a snapshot that stands for it.
+        transfers[row] = new Transfer(row, snapshots.newest().orElseThrow(), nowNs);
+        snapshots.hold(row, transfers[row].snapshot);
+        return true;
     }
 
-    private void ask(int row, long term, long nowNs) {
-        final int code = outbox.installSnapshot(row, term, transfers[row].snapshot, 0, transfers[row].block, 0, 0);
-        transfers[row].askedNs = code == Transport.ACCEPTED ? nowNs : nowNs - silenceNs + REFUSED_NS;
-    }
-
-    private void stream(Transfer transfer, int row, long term, long nowNs) {
+    /** @param limit the position at which the window ends */
+    private void stream(Transfer transfer, int row, long term, long limit, long nowNs) {
         transfer.pacedNs = Math.max(transfer.pacedNs, nowNs - BURST_NS);
-        while (transfer.pacedNs < nowNs && transfer.next < transfer.snapshot.length()
-            && transfer.next - transfer.written < WINDOW) {
-            if (!transfer.holds(transfer.next)) {
-                read(transfer, row);
+        while (transfer.pacedNs < nowNs && transfer.next < transfer.snapshot.length()) {
+            final int length = Math.min(outbox.maxSnapshotBytes(), transfer.blocks.prepare(transfer.next));
+            if (length == 0 || transfer.next + length > limit) {
                 return;
             }
-            final int at = (int) (transfer.next - transfer.blockFrom);
-            final int length = Math.min(outbox.maxSnapshotBytes(), transfer.blockLength - at);
-            if (outbox.installSnapshot(row, term, transfer.snapshot, transfer.next, transfer.block, at,
+            if (outbox.installSnapshot(row, term, transfer.snapshot, transfer.next,
+                transfer.blocks.bufferOf(transfer.next), SnapshotBlocks.offsetOf(transfer.next),
                 length) != Transport.ACCEPTED) {
-                transfer.pacedNs = nowNs + REFUSED_NS;
                 return;
             }
             transfer.next += length;
@@ -144,22 +144,15 @@ final class SnapshotSender implements Rows.Table {
         }
     }
 
-    private void read(Transfer transfer, int row) {
-        if (transfer.reading) {
-            return;
+    /** When the pace lets a transfer go on that waits for it now. */
+    long dueNs(long nowNs) {
+        long dueNs = Long.MAX_VALUE;
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (transfers[row] != null && transfers[row].pacedNs >= nowNs) {
+                dueNs = Math.min(dueNs, transfers[row].pacedNs);
+            }
         }
-        transfer.reading = true;
-        transfer.blockLength = 0;
-        final long from = transfer.next;
-        final int length = (int) Math.min(BLOCK, transfer.snapshot.length() - from);
-        lane.run(() -> {
-            store.read(transfer.snapshot, from, transfer.block, 0, length);
-            return length;
-        }, read -> {
-            transfer.reading = false;
-            transfer.blockFrom = from;
-            transfer.blockLength = read;
-        }, cause -> giveUp(row, transfer, cause));
+        return dueNs;
     }
 
     /**
@@ -199,38 +192,58 @@ final class SnapshotSender implements Rows.Table {
             || transfer.snapshot.contentHash() != contentHash || position > transfer.snapshot.length()) {
             return;
         }
+        if (nowNs - transfer.heardNs >= silenceNs) {
+            onReturn(row, transfer);
+        }
         transfer.heardNs = nowNs;
+        transfer.activeNs = nowNs;
+        transfer.wasAnswered = true;
         if (written == 0 && transfer.written == transfer.snapshot.length()) {
             check(row, transfer);
         }
-        final boolean lacksSome = position == transfer.wanted && position < transfer.next
-            && nowNs - transfer.rewoundNs >= REWIND_NS;
-        if (!transfer.answered || position < transfer.wanted || lacksSome) {
+        if (transfer.step == Step.ASKED) {
             transfer.next = position;
-            transfer.rewoundNs = nowNs;
         }
-        transfer.answered = true;
+        if (position > transfer.wanted || position >= transfer.next) {
+            transfer.step = Step.STREAMING;
+        } else if (position < transfer.wanted || written == transfer.written) {
+            transfer.step = Step.IN_DOUBT; // no write has caused this answer
+        }
         transfer.wanted = position;
         transfer.written = written;
         transfer.next = Math.max(transfer.next, position);
     }
 
-    /** This follower is sent entries behind {@code prevLogIndex}: no snapshot any more. */
-    void onEntries(int row, long prevLogIndex) {
-        if (transfers[row] != null) {
-            transfers[row] = null;
-            caughtUpAt[row] = lastIndex.getAsLong();
+    /** A follower answers after a silence, during which its hold on the log may have run out. */
+    private void onReturn(int row, Transfer transfer) {
+        if (transfer.snapshot.index() < log.firstIndex() - 1) {
+            transfers[row] = null; // a second snapshot would have to follow this one
+        } else if (!transfer.wasAnswered) {
+            snapshots.hold(row, transfer.snapshot);
         }
-        if (prevLogIndex >= caughtUpAt[row]) {
-            caughtUpAt[row] = Long.MAX_VALUE;
-            snapshots.release(row);
+    }
+
+    /** This follower can take entries, and needs no snapshot any more. */
+    void onEntries(int row, long matchIndex, long acknowledgedBytes) {
+        if (!snapshots.held().holds(row)) {
+            return;
+        }
+        transfers[row] = null;
+        snapshots.held().onProgress(row, matchIndex, acknowledgedBytes);
+        onSent(row, matchIndex);
+    }
+
+    /** This follower has been sent the entries up to this index. At the end of the log it has caught up. */
+    void onSent(int row, long index) {
+        if (snapshots.held().holds(row) && index >= log.lastIndex()) {
+            snapshots.held().release(row);
         }
     }
 
     /** This follower is known to have everything up to {@code matchIndex}. */
     void onMatch(int row, long matchIndex) {
-        if (transfers[row] == null || matchIndex >= transfers[row].snapshot.index()) {
-            onEntries(row, matchIndex);
+        if (matchIndex >= (transfers[row] == null ? log.firstIndex() - 1 : transfers[row].snapshot.index())) {
+            onEntries(row, matchIndex, 0);
         }
     }
 
@@ -246,14 +259,13 @@ final class SnapshotSender implements Rows.Table {
 
     /** This server leads no more: nobody needs anything of it. */
     void stop() {
-        for (int row = 0; row < rows.count(); row++) {
+        for (int row = 0; row < links.rows().count(); row++) {
             stop(row);
         }
     }
 
     private void stop(int row) {
         transfers[row] = null;
-        caughtUpAt[row] = Long.MAX_VALUE;
-        snapshots.release(row);
+        snapshots.held().release(row);
     }
 }

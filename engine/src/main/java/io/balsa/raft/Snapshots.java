@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -8,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 import io.balsa.raft.core.Configurations;
-import io.balsa.raft.core.Rows;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -21,13 +19,9 @@ import io.balsa.raft.spi.StorageException;
  * When this node writes its state down, and what comes of it: the log before goes (§7). Every member does so for
  * itself, not only the leader (thesis §5.1). The state is frozen between two commands and written beside the loop.
  *
- * <p>A follower that is sent a snapshot needs the log behind it next. So the log is kept for it, and the next snapshot
- * waits, until it has caught up or the log has grown by twice what the snapshot is long and what is kept anyway:
- * beginning anew is quicker then, and the disk must not fill up for a follower that may be dead.
+ * <p>A follower that is sent a snapshot needs the log behind it next. {@link HeldLog} keeps it.
  */
 final class Snapshots {
-    private static final long NOTHING = Long.MAX_VALUE;
-
     private final RaftConfig config;
     private final RaftLog log;
     private final SnapshotStore store;
@@ -36,15 +30,12 @@ final class Snapshots {
     private final SnapshotMeters meters = new SnapshotMeters();
     private Optional<Configurations> configurations = Optional.empty();
     private final SnapshotRequests requests = new SnapshotRequests();
-    /** For each peer the snapshot that it was sent and has not been led away from yet, {@link #NOTHING} if none. */
-    private final long[] heldFrom;
+    private final HeldLog held = new HeldLog();
 
     private Optional<Snapshot> newest;
     private long bytesSinceNewest;
     private long bytesWhenFrozen;
     private long dueAtBytes;
-    private long appliedBytes;
-    private long heldUntilBytes;
     private boolean freezeIsWanted;
     private boolean renewing;
     private boolean writing;
@@ -63,8 +54,6 @@ final class Snapshots {
         this.store = store;
         this.lane = lane;
         this.events = events;
-        heldFrom = new long[Rows.MAX];
-        Arrays.fill(heldFrom, NOTHING);
         newest = store.newest();
         compactionIsDue = newest.isPresent(); // the last process may have ended between the two
         dueAtBytes = config.snapshotEveryBytes() == 0 ? Long.MAX_VALUE : config.snapshotEveryBytes();
@@ -94,17 +83,13 @@ final class Snapshots {
     /** An entry of so many bytes was applied. */
     void applied(int bytes) {
         bytesSinceNewest += bytes;
-        appliedBytes += bytes;
+        held.onApplied(bytes);
     }
 
     /** Whether the state is to be frozen now, between two commands: a command itself may have asked for it. */
     boolean isDue() {
         lookAtRequests();
-        return !writing && (freezeIsWanted || bytesSinceNewest >= dueAtBytes && !isHeld());
-    }
-
-    private boolean isHeld() {
-        return heldUntilBytes > appliedBytes;
+        return !writing && (freezeIsWanted || bytesSinceNewest >= dueAtBytes && !held.delaysSnapshot());
     }
 
     /** Asks for a snapshot of what is applied by now. Any thread; completed on the loop. */
@@ -119,26 +104,16 @@ final class Snapshots {
         }
     }
 
-    /** This peer is sent a snapshot: the log behind it is kept until {@link #release}. */
+    /**
+     * Keeps the log behind a snapshot that this peer is sent. While replication takes less than half of the path, the
+     * log grows by less than the snapshot's length during the transfer; twice that is allowed.
+     */
     void hold(int row, Snapshot snapshot) {
-        heldFrom[row] = snapshot.index();
-        heldUntilBytes = appliedBytes + 2 * snapshot.length() + config.keepLogBytes();
+        held.hold(row, snapshot.index(), 2 * snapshot.length() + config.keepLogBytes());
     }
 
-    /** This peer needs nothing but the end of the log, or is given up. */
-    void release(int row) {
-        heldFrom[row] = NOTHING;
-        if (lowestHeld() == NOTHING) {
-            heldUntilBytes = 0;
-        }
-    }
-
-    private long lowestHeld() {
-        long lowest = NOTHING;
-        for (final long index : heldFrom) {
-            lowest = Math.min(lowest, index);
-        }
-        return lowest;
+    HeldLog held() {
+        return held;
     }
 
     /** The newest one cannot be read: another is written from the state in memory, which is sound. */
@@ -228,6 +203,7 @@ final class Snapshots {
         }
         newest = Optional.of(snapshot);
         dueAtBytes = config.snapshotEveryBytes() == 0 ? Long.MAX_VALUE : config.snapshotEveryBytes();
+        held.moveUp();
         compactionIsDue = true;
     }
 
@@ -242,7 +218,7 @@ final class Snapshots {
         if (!compactionIsDue) {
             return;
         }
-        final long index = Math.min(newest.orElseThrow().index(), isHeld() ? lowestHeld() : NOTHING);
+        final long index = Math.min(newest.orElseThrow().index(), held.lowestIndex());
         if (index > compactedTo && index <= durableIndex && log.compact(index, config.keepLogBytes())) {
             compactedTo = index;
         }

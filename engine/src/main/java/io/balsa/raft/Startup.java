@@ -18,7 +18,7 @@ import io.balsa.raft.spi.Transport;
 
 /** Prepares what the core starts with: checks the configuration against the storage and reads the recovered log. */
 final class Startup {
-    /** Aeron notices a lost tail by its own heartbeat of 100 ms; we follow up sooner. */
+    /** An answer is overdue after this time and a round trip. */
     private static final long RESEND_NS = 15_000_000;
 
     private Startup() {

@@ -28,9 +28,12 @@ final class Submission<T> {
     byte[] entry;
     /** How much of the entry the present attempt has sent. */
     int sentBytes;
+    /** {@link LeaderRoute#forwardedBytes} after the last of them. */
+    long routeBytes;
+    /** When the entry was last known to be on its way to the leader. */
     long sentNs;
     int attempts;
-    /** Where the member's log ended when the present attempt became overdue. */
+    /** Where the leader's log ended when the present attempt became overdue. */
     long backlogIndex;
     /** Whether a snapshot may cover its entry, which this member then never saw. */
     boolean mayBeInSnapshot;

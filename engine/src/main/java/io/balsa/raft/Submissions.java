@@ -133,6 +133,7 @@ final class Submissions {
             return true;
         }
         submission.sentBytes = route.send(submission.ticket, submission.entry, submission.sentBytes);
+        submission.routeBytes = route.forwardedBytes();
         submission.sentNs = nowNs;
         return submission.sentBytes == submission.entry.length;
     }
@@ -142,12 +143,13 @@ final class Submissions {
         return queue.size();
     }
 
-    boolean haveUnsent() {
-        return !unsent.isEmpty();
+    /** When to offer unsent entries again. Room in the transport comes with a message, which wakes the node sooner. */
+    long dueNs(long nowNs) {
+        return unsent.isEmpty() ? Long.MAX_VALUE : nowNs + route.roundTripNs() / 4;
     }
 
     /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
-    void checkTimers(long nowNs, long lastIndex, long appliedIndex) {
+    void checkTimers(long nowNs, long appliedIndex) {
         if (pending.isEmpty() && held.isEmpty()) {
             return;
         }
@@ -159,11 +161,15 @@ final class Submissions {
         }
         pending.values().removeIf(submission -> isOver(submission, nowNs));
         unsent.removeIf(submission -> submission.outcome.isDone());
+        final long settledBytes = route.settledBytes();
+        final long overdueNs = resendNs + route.roundTripNs();
         for (final Submission<?> submission : pending.values()) {
-            if (submission.sentBytes == submission.entry.length
-                && nowNs - submission.sentNs >= resendNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
-                // Its entry may be among those that had arrived by then, and only wait to be applied.
-                submission.backlogIndex = Math.min(submission.backlogIndex, lastIndex);
+            if (submission.routeBytes > settledBytes) {
+                submission.sentNs = nowNs;
+            } else if (submission.sentBytes == submission.entry.length
+                && nowNs - submission.sentNs >= overdueNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
+                // Its entry may be among those that the leader had by then, and only wait to arrive and be applied.
+                submission.backlogIndex = Math.min(submission.backlogIndex, route.leaderIndex());
                 if (appliedIndex >= submission.backlogIndex) {
                     submission.attempts++;
                     schedule(submission);

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 /**
  * Logs what an operator should know while the node goes on: slow calls of the state machine, snapshots that failed, a
- * quorum that cannot be formed, states that differ, completions that throw. Each is logged once.
+ * quorum that cannot be formed, silent followers, states that differ, completions that throw. Each is logged once.
  */
 final class Warnings {
     private static final long THROWN_EVERY_NS = 10_000_000_000L;
@@ -39,10 +39,21 @@ final class Warnings {
         logSnapshotTrouble(agent.snapshotTrouble());
         logQuorumTrouble(agent.quorumTrouble());
         logStateTrouble(agent.stateTrouble());
+        logAttendance(agent.attendance());
         logThrown(agent.callers().thrown());
         if (!otherClusterIsLogged && agent.otherCluster() != null) {
             otherClusterIsLogged = true;
             warn(agent.otherCluster());
+        }
+    }
+
+    private void logAttendance(Attendance attendance) {
+        for (Attendance.Notice notice = attendance.poll(); notice != null; notice = attendance.poll()) {
+            if (notice.kind() == Attendance.Kind.BACK) {
+                log.info(notice.describe());
+            } else {
+                warn(notice.describe());
+            }
         }
     }
 

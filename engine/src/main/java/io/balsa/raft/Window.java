@@ -1,15 +1,20 @@
 package io.balsa.raft;
 
+import java.util.Arrays;
+
 /**
- * What is on its way to one follower: the bytes of entries sent and not yet durable over there. Full when they reach
- * the limit, so that one message always goes, however long.
+ * What is on its way to one follower: the bytes of entries sent and not yet durable over there. Full when those that
+ * the transport has delivered reach the limit, so that one message always goes, however long. The transport's
+ * congestion control bounds the others, and so the window grows with the path.
  */
 final class Window {
-    private static final int MESSAGES = 1024;
+    /** The most that a path adds to the limit: three times what 1 Gbit/s carries in 80 ms. */
+    static final int MOST_UNDELIVERED = 32 << 20;
+    private static final int INITIAL_MESSAGES = 1024;
 
     private final int limitBytes;
-    private final long[] lastIndex = new long[MESSAGES];
-    private final int[] bytes = new int[MESSAGES];
+    private long[] lastIndex = new long[INITIAL_MESSAGES];
+    private int[] bytes = new int[INITIAL_MESSAGES];
     private int first;
     private int count;
     private long inFlight;
@@ -23,16 +28,20 @@ final class Window {
      *
      * @param matchIndex   durable over there
      * @param prevLogIndex what the next message follows
+     * @return the bytes that the follower has newly acknowledged
      */
-    void advance(long matchIndex, long prevLogIndex) {
+    long advance(long matchIndex, long prevLogIndex) {
+        final long before = inFlight;
         while (count > 0 && lastIndex[first] <= matchIndex) {
             inFlight -= bytes[first];
-            first = (first + 1) % MESSAGES;
+            first = slot(1);
             count--;
         }
-        if (count > 0 && lastIndex[(first + count - 1) % MESSAGES] > prevLogIndex) {
+        final long acknowledged = before - inFlight;
+        if (count > 0 && lastIndex[slot(count - 1)] > prevLogIndex) {
             clear();
         }
+        return acknowledged;
     }
 
     /** Forgets all: what an earlier leadership sent is none of this one's concern, and may never be acknowledged. */
@@ -42,14 +51,33 @@ final class Window {
     }
 
     boolean hasRoom() {
-        return inFlight < limitBytes && count < MESSAGES;
+        return hasRoom(0);
+    }
+
+    /** Whether there is room while the transport still holds so many bytes. */
+    boolean hasRoom(long undeliveredBytes) {
+        return inFlight - Math.min(undeliveredBytes, MOST_UNDELIVERED) < limitBytes;
     }
 
     void sent(long lastIndexSent, int length) {
-        final int slot = (first + count) % MESSAGES;
+        if (count == bytes.length) {
+            grow();
+        }
+        final int slot = slot(count);
         lastIndex[slot] = lastIndexSent;
         bytes[slot] = length;
         count++;
         inFlight += length;
+    }
+
+    private int slot(int message) {
+        return (first + message) & (bytes.length - 1);
+    }
+
+    private void grow() {
+        lastIndex = Arrays.copyOf(lastIndex, 2 * count);
+        bytes = Arrays.copyOf(bytes, 2 * count);
+        System.arraycopy(lastIndex, 0, lastIndex, count, first);
+        System.arraycopy(bytes, 0, bytes, count, first);
     }
 }

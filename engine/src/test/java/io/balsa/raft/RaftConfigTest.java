@@ -16,7 +16,7 @@ class RaftConfigTest {
     private static final List<Integer> MEMBERS = List.of(2, 0, 1);
     private static final RaftConfig DEFAULTS = new RaftConfig(0, new TreeSet<>(MEMBERS), Duration.ofMillis(300),
         Duration.ofMillis(50), true, true, true, RaftLog.MAX_COMMAND_BYTES, 4 << 20, 16 << 20, 1 << 16,
-        Duration.ofNanos(500_000), 1024, 256 << 20, 64 << 20, 64 << 20, Duration.ofSeconds(5), "", false, false);
+        Duration.ofNanos(500_000), 1024, 256 << 20, 64 << 20, 128 << 20, Duration.ofSeconds(5), "", false, false);
     /** Differs from the defaults in every component, and each of them alone fits the other defaults. */
     private static final RaftConfig OTHER = new RaftConfig(1, new TreeSet<>(List.of(0, 1, 2, 3, 4)),
         Duration.ofMillis(600), Duration.ofMillis(60), false, false, false, 1 << 10, 1 << 20, 32 << 20, 1 << 8,

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,16 +55,23 @@ class WindowTest {
     }
 
     @Test
-    @DisplayName("it is full at 1024 messages too, and goes round")
-    void itIsFullAt1024MessagesToo() {
+    @DisplayName("what the transport still holds is left out, up to a bound")
+    void whatTheTransportHoldsIsLeftOut() {
+        window.sent(1, 1_000);
+        assertFalse(window.hasRoom(900));
+        assertTrue(window.hasRoom(901));
+        window.sent(2, Window.MOST_UNDELIVERED);
+        assertFalse(window.hasRoom(Long.MAX_VALUE));
+    }
+
+    @Test
+    @DisplayName("it takes any number of messages, and keeps their order when it grows")
+    void itGrowsWithTheMessages() {
         final Window wide = new Window(1 << 30);
-        for (int round = 0; round < 3; round++) {
-            for (int i = 1; i <= 1024; i++) {
-                assertTrue(wide.hasRoom());
-                wide.sent(1024L * round + i, 1);
-            }
-            assertFalse(wide.hasRoom());
-            wide.advance(1024L * (round + 1), 1024L * (round + 1));
+        for (int i = 1; i <= 10_000; i++) {
+            assertTrue(wide.hasRoom());
+            wide.sent(i, i);
+            assertEquals(i % 3 == 0 ? i / 3 : 0, wide.advance(i / 3, i));
         }
     }
 }

@@ -93,6 +93,11 @@ public interface Effects {
     long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit,
                            long matchIndex, long lastIndex);
 
+    /** Whether the transport still holds messages of {@link #sendAppendEntries}, and repairs their loss itself. */
+    default boolean isDelivering(int to) {
+        return false;
+    }
+
     /**
      * The entries that this follower needs next are gone. Called in every cycle until it answers that it has come far
      * enough: sends a little more of the newest snapshot, or of the one that is on its way already.
@@ -126,6 +131,10 @@ public interface Effects {
 
     /** Every read whose ticket is at most {@code round} was asked while this server led. */
     void readsConfirmed(long round);
+
+    /** This leader is about to step down, since no majority has answered it for an election timeout. */
+    default void quorumLost(long nowNs) {
+    }
 
     void roleChanged(Role role, long term, int leaderId);
 }

@@ -23,7 +23,7 @@ final class HandOver {
     private Step step = Step.NONE;
     private int target;
     private long deadlineNs;
-    private long sentNs;
+    private long repeatNs;
 
     HandOver(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, CatchUp catchUp,
              Effects effects, Settings settings) {
@@ -106,10 +106,10 @@ final class HandOver {
             && state.commitIndex == log.lastIndex() && effects.hasApplied(log.lastIndex())) {
             step = Step.SENT;
             deadlineNs = nowNs + timeoutNs;
-            sentNs = nowNs - heartbeatNs;
+            repeatNs = nowNs;
         }
-        if (step == Step.SENT && nowNs - sentNs >= heartbeatNs) { // it may be lost on the way
-            sentNs = nowNs;
+        if (step == Step.SENT && nowNs - repeatNs >= 0) { // it may be lost on the way
+            repeatNs = nowNs + heartbeatNs + peers.roundTripNs[target];
             effects.sendTimeoutNow(rows.id(target), state.currentTerm, log.lastIndex(), log.lastTerm());
         }
     }

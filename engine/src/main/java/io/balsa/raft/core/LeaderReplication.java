@@ -1,6 +1,11 @@
 package io.balsa.raft.core;
 
-/** The leader's half of §5.3: what to send to whom, and what an answer teaches about that follower's log. */
+/**
+ * The leader's half of §5.3: what to send to whom, and what an answer teaches about that follower's log.
+ *
+ * <p>The transport repairs the loss of what it holds. Entries go a second time only after a rejection, after a broken
+ * connection, or when the transport has let go of them and the answer is overdue.
+ */
 final class LeaderReplication {
     /** Messages to one follower in one cycle: a bound on how long the others wait. */
     private static final int MESSAGES_PER_CYCLE = 32;
@@ -43,6 +48,8 @@ final class LeaderReplication {
             if (peers.nextIndex[row] <= log.baseIndex()) {
                 // §7: what it needs next is gone
                 effects.sendSnapshot(peers.id(row), state.currentTerm, peers.nextIndex[row], nowNs);
+            } else if (isStalled(row, nowNs)) {
+                peers.stalledNs[row] = nowNs;
             } else if (peers.streaming[row]) {
                 stream(row, round, nowNs);
             } else {
@@ -66,18 +73,48 @@ final class LeaderReplication {
     }
 
     private long entriesDueNs(int row, long nowNs) {
+        // Room in the transport or the window comes with a message, which wakes the node sooner than this.
+        final long retryNs = nowNs + peers.roundTripNs[row] / 4;
         if (peers.nextIndex[row] <= log.baseIndex()) {
             // a snapshot goes at a pace of its own, but only to a peer that is there
-            return nowNs - peers.heardNs[row] < silenceNs ? nowNs : Long.MAX_VALUE;
+            return nowNs - peers.heardNs[row] < patienceNs(row) ? retryNs : Long.MAX_VALUE;
+        }
+        if (isStalled(row, nowNs)) {
+            return Long.MAX_VALUE;
         }
         if (!peers.streaming[row]) {
-            return peers.sentNs[row] + (hasAnswered(row) ? resendNs : silenceNs);
+            return Math.max(retryNs, probeDueNs(row));
         }
         if (peers.nextIndex[row] <= log.lastIndex()) {
-            return nowNs; // the transport took no more
+            return retryNs; // the transport took no more
         }
         return peers.nextIndex[row] - 1 > peers.matchIndex[row]
-            ? Math.min(peers.heardNs[row] + silenceNs, peers.sentNs[row] + resendNs) : Long.MAX_VALUE;
+            ? Math.max(retryNs, Math.min(rewindDueNs(row), followUpDueNs(row))) : Long.MAX_VALUE;
+    }
+
+    /** How long a follower that is there may be silent. */
+    private long patienceNs(int row) {
+        return silenceNs + 2 * peers.roundTripNs[row];
+    }
+
+    /** Whether a silent follower is left to the transport, which either delivers or gives up the connection. */
+    private boolean isStalled(int row, long nowNs) {
+        return nowNs - peers.heardNs[row] >= patienceNs(row) && effects.isDelivering(peers.id(row));
+    }
+
+    private long rewindDueNs(int row) {
+        return Math.max(peers.heardNs[row], peers.stalledNs[row]) + patienceNs(row);
+    }
+
+    private long followUpDueNs(int row) {
+        return peers.sentNs[row] + resendNs + peers.roundTripNs[row];
+    }
+
+    private long probeDueNs(int row) {
+        final long waitNs = hasAnswered(row) ? resendNs : silenceNs;
+        return peers.probeIsOut[row]
+            ? Math.max(peers.sentNs[row], peers.stalledNs[row]) + waitNs + peers.roundTripNs[row]
+            : peers.sentNs[row] + waitNs;
     }
 
     /**
@@ -97,10 +134,10 @@ final class LeaderReplication {
             peers.sentNs[row] = nowNs;
         }
         final boolean unacknowledged = peers.nextIndex[row] - 1 > peers.matchIndex[row];
-        if (unacknowledged && nowNs - peers.heardNs[row] >= silenceNs) {
+        if (unacknowledged && nowNs >= rewindDueNs(row) && !isStalled(row, nowNs)) {
             peers.probeFrom(row, peers.matchIndex[row] + 1, nowNs);
-        } else if (unacknowledged && nowNs - peers.sentNs[row] >= resendNs) {
-            // The transport discovers a lost tail only when something follows it; a gap is answered by a rejection.
+        } else if (unacknowledged && nowNs >= followUpDueNs(row)) {
+            // An empty message finds a tail that was dropped: a gap is answered by a rejection.
             if (send(row, round, peers.nextIndex[row] - 1) >= 0) {
                 peers.sentNs[row] = nowNs;
             }
@@ -109,13 +146,19 @@ final class LeaderReplication {
 
     /**
      * Probing: one message in flight, repeated when no answer comes. A follower that answers and takes nothing, its
-     * disk being full or far behind, is asked again at the pace of resending: as fast as it answers would be a flood.
+     * disk being far behind, is asked again at the pace of resending: as fast as it answers would be a flood. One whose
+     * disk is full tells in its answers to heartbeats when it has room again.
      */
     private void probe(int row, long round, long nowNs) {
-        if (nowNs - peers.sentNs[row] < (hasAnswered(row) ? resendNs : silenceNs)) {
+        final boolean lacksOnlyRoom = peers.full[row] && peers.matchIndex[row] == peers.nextIndex[row] - 1;
+        if (peers.probeIsOut[row] && (lacksOnlyRoom || effects.isDelivering(peers.id(row)))) {
+            peers.sentNs[row] = nowNs;
+        }
+        if (nowNs < probeDueNs(row)) {
             return;
         }
         final long last = send(row, round, log.lastIndex());
+        peers.probeIsOut[row] = last >= 0;
         if (last != Effects.NOT_NOW) {
             peers.sentNs[row] = nowNs;
         }

@@ -61,8 +61,11 @@ final class Leadership {
      * Or another one should, or must, as this one has been removed and was given time to hand over.
      */
     boolean isOver(long nowNs) {
-        return ownDisk.asksForAnotherLeader(nowNs) || isOverdue(nowNs)
-            || (settings.checkQuorum() && rounds.quorumIsLost(nowNs));
+        if (settings.checkQuorum() && rounds.quorumIsLost(nowNs)) {
+            effects.quorumLost(nowNs);
+            return true;
+        }
+        return ownDisk.asksForAnotherLeader(nowNs) || isOverdue(nowNs);
     }
 
     private boolean isOverdue(long nowNs) {

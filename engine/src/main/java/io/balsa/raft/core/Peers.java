@@ -24,6 +24,12 @@ final class Peers implements Rows.Table {
     final boolean[] full = new boolean[Rows.MAX];
     /** While probing: the {@code verifiedIndex} from which on an answer says that the probe was received and taken. */
     final long[] probedIndex = new long[Rows.MAX];
+    /** While probing: whether the transport has taken the whole probe, so that another one would be a repeat. */
+    final boolean[] probeIsOut = new boolean[Rows.MAX];
+    /** Of the path to it, 0 if unknown. */
+    final long[] roundTripNs = new long[Rows.MAX];
+    /** When it was last found silent while the transport still held entries for it. */
+    final long[] stalledNs = new long[Rows.MAX];
     /** When entries, or an empty message in their place, were last sent. */
     final long[] sentNs = new long[Rows.MAX];
     final long[] heartbeatNs = new long[Rows.MAX];
@@ -47,6 +53,9 @@ final class Peers implements Rows.Table {
         lossIndex[row] = NOT_SAID;
         full[row] = false;
         probedIndex[row] = 0;
+        probeIsOut[row] = false;
+        roundTripNs[row] = 0;
+        stalledNs[row] = 0;
         sentNs[row] = 0;
         heartbeatNs[row] = 0;
         heardNs[row] = 0;
@@ -66,6 +75,14 @@ final class Peers implements Rows.Table {
         return rows.id(row);
     }
 
+    long longestRoundTripNs() {
+        long longestNs = 0;
+        for (int row = 0; row < count(); row++) {
+            longestNs = Math.max(longestNs, isFollower(row) ? roundTripNs[row] : 0);
+        }
+        return longestNs;
+    }
+
     /** Figure 2: nextIndex starts just past the leader's log, matchIndex at 0. */
     void resetForNewTerm(long leaderLastIndex, long nowNs, long longAgoNs) {
         Arrays.fill(nextIndex, leaderLastIndex + 1);
@@ -74,6 +91,7 @@ final class Peers implements Rows.Table {
         Arrays.fill(counts, true);
         Arrays.fill(full, false);
         Arrays.fill(probedIndex, leaderLastIndex + 1);
+        Arrays.fill(probeIsOut, false);
         Arrays.fill(sentNs, longAgoNs);
         Arrays.fill(heartbeatNs, nowNs);
         Arrays.fill(heardNs, nowNs);
@@ -95,6 +113,7 @@ final class Peers implements Rows.Table {
         streaming[row] = false;
         nextIndex[row] = Math.max(index, matchIndex[row] + 1);
         probedIndex[row] = nextIndex[row];
+        probeIsOut[row] = false;
         sentNs[row] = longAgoNs;
     }
 

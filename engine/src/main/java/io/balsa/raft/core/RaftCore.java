@@ -160,6 +160,11 @@ public final class RaftCore {
         }
     }
 
+    /** Takes the measured round trip to the peer in this row of {@link Rows}. A leader's timers allow for it. */
+    public void onRoundTrip(int row, long roundTripNs) {
+        peers.roundTripNs[row] = roundTripNs;
+    }
+
     /** The log has dropped its front; the first entry it holds now is the one after {@code baseIndex}. */
     public void onCompacted(long baseIndex) {
         begin();

@@ -101,7 +101,9 @@ final class Rounds implements Rows.Table {
         if (nowNs < patientUntilNs) {
             return false;
         }
+        // An echo is a round trip old when it arrives, and the repair of a lost one takes another.
+        final long oldestNs = nowNs - electionTimeoutNs - Math.min(2 * peers.longestRoundTripNs(), electionTimeoutNs);
         // Compared, not subtracted: where most servers do not count, what a majority has reached is Long.MIN_VALUE.
-        return electorate.reached(echoed, peers.counts, nowNs) < nowNs - electionTimeoutNs;
+        return electorate.reached(echoed, peers.counts, nowNs) < oldestNs;
     }
 }

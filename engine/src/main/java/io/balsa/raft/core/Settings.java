@@ -7,8 +7,8 @@ package io.balsa.raft.core;
  * @param peerIds           the other voters, where the log says nothing else
  * @param electionTimeoutNs T: timeouts are drawn from [T, 2T)
  * @param heartbeatNs       how often a leader speaks when it has nothing to say
- * @param resendNs          unacknowledged entries are followed by something after this time: the transport finds a lost
- *                          tail only when more arrives
+ * @param resendNs          unacknowledged entries are followed by an empty message after this time and a round trip,
+ *                          which finds a lost tail
  * @param diskStallNs       a leader whose own disk has made nothing durable for so long lets another one lead
  * @param preVote           thesis §9.6
  * @param checkQuorum       thesis §6.2

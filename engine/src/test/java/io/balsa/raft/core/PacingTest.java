@@ -149,4 +149,47 @@ class PacingTest {
         leaderOfTwo().proposes(2).hears(ack(2, 4).ofNonVoter()).forgets().hears(ack(2, 1).ofNonVoter())
             .knowsOf(2, 1, 2).says("to 2: append, term 2, prev 1/1, commit 0 [2/1 3/2 4/2]");
     }
+
+    @Test
+    @DisplayName("a silent follower is left to the transport, and probed only some time after that has let go")
+    void aSilentFollowerIsLeftToTheTransport() {
+        final Server s1 = leaderOfTwo().proposes(1).transportHolds(2, true).forgets();
+        s1.waits(10 * HEARTBEAT_MS).waits(10 * HEARTBEAT_MS).transportHolds(2, false).waits(1).knowsOf(2, 2, 4);
+        assertEquals(0, s1.sentEntriesTo(2));
+        assertEquals(1, s1.waits(2 * HEARTBEAT_MS).waits(2 * HEARTBEAT_MS).sentEntriesTo(2));
+    }
+
+    @Test
+    @DisplayName("a probe goes at once after a refusal, and is repeated only when the transport has let go of it")
+    void aProbeIsNotRepeatedWhileTheTransportHoldsIt() {
+        final Server s1 = leaderOfTwo().proposes(2).transportHolds(2, true).forgets();
+        s1.hears(refusal(2, 4, 2, runs(1, 1)));
+        for (int beats = 0; beats < 10; beats++) {
+            s1.waits(HEARTBEAT_MS).hears(ack(2, 2));
+        }
+        assertEquals(1, s1.transportHolds(2, false).waits(RESEND_MS).sentEntriesTo(2));
+        assertEquals(2, s1.hears(ack(2, 2)).sentEntriesTo(2));
+    }
+
+    @Test
+    @DisplayName("a follower whose disk is full is probed until its log is found, and again when it has room")
+    void aFullFollowerIsProbedWhenItHasRoom() {
+        final Server s1 = server(1).withLogTerms(1, 1).withNoOp().leadingTerm(2).forgets();
+        s1.core().onPeerDiskFull(2, true);
+        assertEquals(1, s1.waits(HEARTBEAT_MS).hears(ack(2, 0)).sentEntriesTo(2));
+        assertEquals(1, s1.hears(ack(2, 2)).waits(HEARTBEAT_MS).hears(ack(2, 2)).sentEntriesTo(2));
+        s1.core().onPeerDiskFull(2, false);
+        assertEquals(2, s1.waits(HEARTBEAT_MS).hears(ack(2, 2)).sentEntriesTo(2));
+    }
+
+    @Test
+    @DisplayName("the empty message and the patience with silence allow for the round trip")
+    void timersAllowForTheRoundTrip() {
+        final Server s1 = leaderOfTwo().proposes(1).forgets();
+        s1.core().onRoundTrip(SECOND, 20_000_000);
+        s1.waits(RESEND_MS + 19).doesNotSay("to 2");
+        s1.waits(1).saysAmongOthers("to 2: append, term 2, prev 3/2, commit 0 []");
+        assertTrue(s1.waits(2 * HEARTBEAT_MS - RESEND_MS + 19).core().isStreaming(SECOND));
+        assertFalse(s1.waits(1).core().isStreaming(SECOND));
+    }
 }

@@ -133,4 +133,15 @@ class RoundsTest {
     void aNegativeClockIsRefused() {
         assertThrows(IllegalArgumentException.class, () -> server(1).startingAt(-1).core());
     }
+
+    @Test
+    @DisplayName("CheckQuorum allows for two round trips, and for a second timeout at most")
+    void checkQuorumAllowsForTheRoundTrip() {
+        for (final long roundTripMs : new long[] {20, TIMEOUT_MS}) {
+            final Server s1 = server(1).withCheckQuorum().leadingTerm(2);
+            s1.core().onRoundTrip(0, roundTripMs * 1_000_000L);
+            s1.waits(TIMEOUT_MS + Math.min(2 * roundTripMs, TIMEOUT_MS)).hasRole(Role.LEADER);
+            s1.waits(1).hasRole(Role.FOLLOWER);
+        }
+    }
 }

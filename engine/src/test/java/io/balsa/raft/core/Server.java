@@ -57,6 +57,7 @@ final class Server implements Effects {
     private final List<Long> written = new ArrayList<>();
     private boolean unforced;
 
+    private final boolean[] delivering = new boolean[64];
     private final long[] transportSays = new long[64];
     private int entriesPerMessage = Integer.MAX_VALUE;
     private RaftCore core;
@@ -400,6 +401,11 @@ final class Server implements Effects {
         return this;
     }
 
+    Server transportHolds(int peer, boolean holds) {
+        delivering[peer] = holds;
+        return this;
+    }
+
     Server transportTakes(int peer) {
         return whenSendingTo(peer, 0);
     }
@@ -616,6 +622,11 @@ final class Server implements Effects {
         send(to, new Message.Append(id, term, round, prevLogIndex, prevLogTerm, leaderCommit,
             written.subList((int) prevLogIndex, (int) last).stream().mapToLong(Long::longValue).toArray()));
         return last;
+    }
+
+    @Override
+    public boolean isDelivering(int to) {
+        return delivering[to];
     }
 
     @Override

@@ -189,6 +189,7 @@ class InboxTest {
             log.room = full;
             peer.appendEntries(0, 1, 5, 0, 0, 0, 1);
             peer.appendEntries(0, 1, 5, 0, 0, 0, 2);
+            peer.heartbeat(0, 1, 5, 0, 0, 0);
             agent.doWork(2);
             assertEquals(0, agent.status().lastIndex());
             assertEquals(2, agent.status().leaderId());

@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
+import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
@@ -101,6 +103,9 @@ final class Loopback {
         final AtomicLong cycles = new AtomicLong();
         /** By peer: how often it was to be looked for again. */
         final int[] lookedFor;
+        /** Whether its greetings lose their flags, as those of an earlier version lack them. */
+        boolean greetsWithoutFlags;
+        long roundTripNs;
         volatile boolean closed;
         /** Runs in each turn of work; a test may let it throw. */
         volatile Runnable onWork = () -> {};
@@ -140,6 +145,10 @@ final class Loopback {
                 ((MutableDirectBuffer) buffer).putByte(offset + length - 1,
                     (byte) ~buffer.getByte(offset + length - 1));
             }
+            if (greetsWithoutFlags) {
+                new EnvelopeEncoder().wrap((MutableDirectBuffer) buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH)
+                    .reserved(0);
+            }
             final boolean isFound = port(to).at.isEmpty() || port(to).at.equals(addressOf(to));
             if (isFound && !loses[to - 1][stream] && !port(to).inbound[stream].write(1, buffer, offset, length)) {
                 return BACK_PRESSURED;
@@ -174,6 +183,11 @@ final class Loopback {
             onWork.run();
             cycles.incrementAndGet();
             return 0;
+        }
+
+        @Override
+        public long roundTripNs(int peer) {
+            return roundTripNs;
         }
 
         @Override

@@ -292,4 +292,22 @@ class RaftAgentTest {
         }
         assertEquals(100, answers.committed);
     }
+
+    @Test
+    @DisplayName("a leader sleeps while the transport of a long path takes nothing")
+    void aLeaderSleepsUnderBackPressure() {
+        final AgentGroup far = new AgentGroup(2, 1024, 64, 64 << 10, id -> new Ledger(0));
+        final RaftAgent<Long> first = far.elect(1);
+        far.network.port(1).roundTripNs = 80_000_000;
+        far.runsFor(200);
+        far.network.port(1).appendAnswer[1] = Transport.BACK_PRESSURED;
+        AgentGroup.offer(first, 1, 64);
+        int wakes = 0;
+        for (long sleptMs = 0; sleptMs < 1_000; wakes++) {
+            final long restMs = Math.ceilDiv(first.restNs(), 1_000_000);
+            far.runsFor(restMs);
+            sleptMs += restMs;
+        }
+        assertTrue(wakes <= 100, "wakes in a second: " + wakes);
+    }
 }

@@ -48,8 +48,8 @@ class SimulatorTest {
      */
     @ParameterizedTest(name = "seed {0}: {1}")
     @CsvSource({
-        "1282, an entry of an older term must not be committed by counting (Figure 8)",
-        "1577, the same once more, later in a longer chain of leaders",
+        "54, an entry of an older term must not be committed by counting (Figure 8)",
+        "532, the same once more, later in a longer chain of leaders",
         "525, a leader without a majority must not serve reads",
     })
     void rareSeed(long seed, String finding) {

@@ -193,4 +193,24 @@ class SnapshotReceiverTest {
         assertFalse(said.toString().contains("SnapshotResult"), said.toString());
         assertEquals(0, storage.snapshots.receive(snapshot).position(), "nothing is kept of it");
     }
+
+    @Test
+    @DisplayName("a position is repeated once for a gap, and for no write or duplicate: earlier senders would go back")
+    void aPositionIsRepeatedOnlyForAGap() {
+        final Snapshot snapshot = snapshotOf(20, 1);
+        ask(2, 1, snapshot);
+        cycle();
+        offLoop.hold();
+        send(2, 1, snapshot, 0, 20);
+        send(2, 1, snapshot, 20, 20);
+        offLoop.release();
+        for (int copies = 0; copies < 5; copies++) {
+            send(2, 1, snapshot, 20, 20);
+        }
+        assertEquals(1, said.stream().filter(line -> line.contains("wants 40")).count(), said::toString);
+        for (int position = 50; position < 100; position += 10) {
+            send(2, 1, snapshot, position, 10);
+        }
+        assertEquals(2, said.stream().filter(line -> line.contains("wants 40")).count(), said::toString);
+    }
 }

@@ -61,8 +61,9 @@ class SnapshotTransferTest {
     }
 
     private void nodeThreeHasAll(RaftAgent<Long> from) {
-        group.runsUntil(() -> group.agents.stream().allMatch(agent -> agent.status().appliedIndex()
-            == from.status().commitIndex()), "node 3 has all, as the others have");
+        group.runsUntil(
+            () -> group.agents.stream().allMatch(agent -> agent.status().appliedIndex() == from.status().commitIndex()),
+            "node 3 has all, as the others have");
         assertEquals(ledgers.get(0).entries(), ledgers.get(2).entries());
     }
 
@@ -137,7 +138,7 @@ class SnapshotTransferTest {
     @Test
     @DisplayName("no more is under way than the follower keeps room for while its disk writes nothing")
     void noMoreThanAWindow() {
-        nodeThreeIsBehind(4 * MEGABYTE, 64L << 20);
+        nodeThreeIsBehind(2 * SnapshotSender.WINDOW, 64L << 20);
         group.network.heal();
         group.runsUntil(() -> sent(1) > 0, "it has begun");
         group.offLoop(3).hold();
@@ -147,6 +148,34 @@ class SnapshotTransferTest {
         assertEquals(Role.LEADER, leader.status().role());
         group.offLoop(3).release();
         nodeThreeHasAll(leader);
+    }
+
+    @Test
+    @DisplayName("a follower of an earlier version is sent no more than the 2 MiB that it buffers")
+    void noMoreThanAnEarlierVersionBuffers() {
+        nodeThreeIsBehind(3 * MEGABYTE, 64L << 20);
+        group.network.port(3).greetsWithoutFlags = true;
+        ledgers.set(2, new Ledger(3 * MEGABYTE));
+        group.restarts(3, ledgers.get(2));
+        group.network.heal();
+        group.runsUntil(() -> sent(1) > SLACK, "it has begun");
+        group.offLoop(3).hold();
+        group.runsFor(250);
+        assertEquals(2.0 * MEGABYTE, sent(1) - (double) group.agent(3).status().snapshots().received(), SLACK);
+        group.offLoop(3).release();
+        nodeThreeHasAll(leader);
+    }
+
+    @Test
+    @DisplayName("a follower that returns is sent the newest snapshot, when the log behind the offered one is gone")
+    void notASnapshotThatLeadsNowhere() {
+        nodeThreeIsBehind(10_000, 64L << 20);
+        group.runsFor(500);
+        commits(400);
+        takesSnapshot(1);
+        group.network.heal();
+        nodeThreeHasAll(leader);
+        assertEquals(1, group.agent(3).status().snapshots().installed());
     }
 
     @Test
@@ -187,9 +216,9 @@ class SnapshotTransferTest {
         group.network.heal();
         final long held = group.log(1).firstIndex();
         while (group.agent(3).status().snapshots().installed() == 0) {
+            assertEquals(held, group.log(1).firstIndex(), "the log behind it stays");
             commits(2);
             group.runsFor(5);
-            assertEquals(held, group.log(1).firstIndex(), "the log behind it stays");
         }
         for (int more = 0; more < 20; more++) {
             commits(10);

@@ -76,6 +76,16 @@ final class FilteredTransport implements Transport {
     }
 
     @Override
+    public long roundTripNs(int peer) {
+        return transport.roundTripNs(peer);
+    }
+
+    @Override
+    public long undeliveredBytes(int peer, int stream) {
+        return transport.undeliveredBytes(peer, stream);
+    }
+
+    @Override
     public void close() {
         transport.close();
     }

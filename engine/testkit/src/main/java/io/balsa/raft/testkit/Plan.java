@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -21,12 +22,13 @@ import io.balsa.raft.spi.Durability;
  * @param durability    when an entry counts
  * @param newcomers     servers that do not belong to the group when it is founded
  * @param meanChangeNs  mean time between changes of the members, where there are newcomers
+ * @param link          present in one run of four, whose transport then keeps order and repairs loss
  */
 record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration heartbeat, boolean preVote,
             boolean checkQuorum, int maxCommandBytes, int windowBytes, int maxPending, int controlFrame,
             int appendFrame, int controlWindow, int appendWindow, long tickNs, long pendingBytes, long meanOfferNs,
             double readShare, int burst, long snapshotEveryBytes, long keepLogBytes, long chaosNs,
-            Faults faults, Durability durability, int newcomers, long meanChangeNs) {
+            Faults faults, Durability durability, int newcomers, long meanChangeNs, Optional<SimLink> link) {
 
     /** Often enough that most runs compare their states many times. */
     private static final int STATE_HASH_EVERY = 8;
@@ -46,6 +48,7 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
         final RandomGenerator sizes = new SplittableRandom(Mix.in(seed, 1)); // of its own: older seeds stay as they are
         final long snapshotEvery = sizes.nextInt(4) == 0 ? 0 : 50L << sizes.nextInt(10);
         final long keepLog = sizes.nextInt(2) == 0 ? 0 : 50L << sizes.nextInt(8);
+        final RandomGenerator links = new SplittableRandom(Mix.in(seed, 4));
         return new Plan(seed, IntStream.range(0, nodes).boxed().toList(), Duration.ofMillis(timeoutMs),
             Duration.ofMillis(Math.max(1, timeoutMs / (3 + random.nextInt(8)))),
             random.nextInt(3) != 0, random.nextInt(4) != 0, maxCommandBytes,
@@ -56,7 +59,8 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             snapshotEvery, keepLog,
             timeoutNs * (20 + random.nextInt(60)),
             Faults.draw(random, timeoutNs).withSnapshots(Faults.Snapshots.draw(sizes)), durability,
-            newcomers, timeoutNs * (1 + new SplittableRandom(Mix.in(seed, 2)).nextInt(12)));
+            newcomers, timeoutNs * (1 + new SplittableRandom(Mix.in(seed, 2)).nextInt(12)),
+            links.nextInt(4) == 0 ? Optional.of(SimLink.draw(links, timeoutNs / 3)) : Optional.empty());
     }
 
     SimWorld.Setup setup() {

@@ -24,6 +24,8 @@ import io.balsa.raft.testkit.page.Recording.Note;
 public final class SimCluster<R> implements SimWorld.Story<R> {
     /** From the last fault to a new command applied everywhere, in election timeouts. */
     private static final int RECOVERY_TIMEOUTS = 60;
+    /** That bound leaves no time for a backlog on a narrow link; {@link LinkTrial} checks progress there. */
+    private static final SimLink HEALTHY_LINK = SimLink.of(10_000, 256, 1);
 
     private final Simulation<R> simulation;
     private final Plan plan;
@@ -59,6 +61,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         try {
             transcript.line(0, 0, plan.toString());
             turnOneClock();
+            plan.link().ifPresent(world.network()::setLink);
             world.startWithin(plan.timeoutNs());
             clients.start();
             sessions.ifPresent(SimSessions::start);
@@ -92,6 +95,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         operator.ifPresent(Operator::stop);
         final long start = schedule.now();
         world.setFaults(Faults.none());
+        plan.link().ifPresent(narrow -> world.network().setLink(HEALTHY_LINK));
         nemesis.calm();
         final long before = committed.lastIndex();
         final long acknowledgedBefore = clients.acknowledged();

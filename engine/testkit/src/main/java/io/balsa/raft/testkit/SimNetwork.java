@@ -108,7 +108,10 @@ public final class SimNetwork {
     private final int[][] inFlight;
     private Faults.Network faults;
     private Rule rule;
+    /** By node; empty until {@link #setLink}. */
+    private final List<SimUplink> uplinks = new ArrayList<>();
     private long sent;
+    private long bytesOverLinks;
     private long lost;
 
     /**
@@ -207,6 +210,32 @@ public final class SimNetwork {
         this.rule = rule;
     }
 
+    /**
+     * From here on each node sends over such a link, by a transport that keeps order. A loss costs a round trip for its
+     * repair; only a cut or the end of a process leaves a gap.
+     */
+    void setLink(SimLink link) {
+        while (uplinks.size() < nodes) {
+            final int node = uplinks.size();
+            uplinks.add(new SimUplink(link, nodes, schedule, () -> {
+                if (endpoints[node] != null) {
+                    endpoints[node].wake.run();
+                }
+            }));
+        }
+        uplinks.forEach(uplink -> uplink.setLink(link));
+    }
+
+    /** As {@link SimUplink#stall}. */
+    void stall(int node, long ns) {
+        uplinks.get(node).stall(ns);
+    }
+
+    /** The bytes of all frames that were accepted since {@link #setLink}. */
+    long bytesOverLinks() {
+        return bytesOverLinks;
+    }
+
     long sent() {
         return sent;
     }
@@ -231,7 +260,9 @@ public final class SimNetwork {
         if (isLost(from, address) && random.nextDouble() < faults.notConnected()) {
             return Transport.NOT_CONNECTED;
         }
-        if (inFlight[pair][stream] > windowBytes[stream] || random.nextDouble() < faults.refuse()) {
+        final boolean isFull =
+            uplinks.isEmpty() ? inFlight[pair][stream] > windowBytes[stream] : uplinks.get(from).isFull(to, stream);
+        if (isFull || random.nextDouble() < faults.refuse()) {
             return Transport.BACK_PRESSURED;
         }
         observer.onSend(from, to, buffer, offset, length);
@@ -239,7 +270,9 @@ public final class SimNetwork {
         final byte[] frame = new byte[length];
         buffer.getBytes(offset, frame);
         observer.onDepart(from, to, frame);
-        if (random.nextDouble() < faults.loss()) {
+        if (!uplinks.isEmpty()) {
+            sendOverLink(sender, address, stream, frame);
+        } else if (random.nextDouble() < faults.loss()) {
             lose(from, to, frame);
         } else {
             final int copies = random.nextDouble() < faults.duplicate() ? 2 : 1;
@@ -250,6 +283,15 @@ public final class SimNetwork {
             }
         }
         return Transport.ACCEPTED;
+    }
+
+    private void sendOverLink(Endpoint sender, Address address, int stream, byte[] frame) {
+        final SimUplink uplink = uplinks.get(sender.node);
+        final long repairNs = random.nextDouble() < faults.loss() ? uplink.roundTripNs() : 0;
+        bytesOverLinks += frame.length;
+        inFlight[sender.node * nodes + address.node][stream] += frame.length;
+        uplink.send(address.node, stream, frame.length, Math.max(0, sender.heldUntil - schedule.now()) + repairNs,
+            () -> arrive(sender.node, address, stream, frame));
     }
 
     private int sendByRule(Endpoint sender, Address address, int stream, DirectBuffer buffer, int offset, int length) {
@@ -351,6 +393,16 @@ public final class SimNetwork {
             killSwitch.onCall();
             return endpoints[node] == this && known[to] != null
                 ? send(this, known[to], stream, buffer, offset, length) : NOT_CONNECTED;
+        }
+
+        @Override
+        public long roundTripNs(int peer) {
+            return uplinks.isEmpty() ? 0 : uplinks.get(node).roundTripNs();
+        }
+
+        @Override
+        public long undeliveredBytes(int peer, int stream) {
+            return uplinks.isEmpty() ? 0 : uplinks.get(node).undeliveredBytes(peer, stream);
         }
 
         @Override

@@ -18,6 +18,9 @@
  * <li>A node has no work due before the time until which it asked to sleep.
  * </ul>
  *
+ * <p>One seed of four sends over a {@link io.balsa.raft.testkit.SimLink} with a rate, a queue and a long round trip.
+ * {@link io.balsa.raft.testkit.LinkTrial} loads such links, and checks the time, the bytes sent and the term.
+ *
  * <p>To check an invariant of your own, throw from {@code apply}: the report names the entry and the seed. The package
  * {@code linearizability} checks histories of a whole service, and {@code contract} checks adapters and state machines.
  */

@@ -1,0 +1,50 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What leader 1 of three has for its log when followers fall silent. */
+class AttendanceTest {
+    private final AgentGroup group = new AgentGroup(3, 1024, 64, 64 << 10, id -> new Ledger(0));
+
+    @BeforeEach
+    void elect() {
+        group.elect(1);
+        group.runsFor(1_000);
+        group.network.port(1).locate(3, "third:7000");
+    }
+
+    private List<String> lines(int id) {
+        return Stream.generate(group.agent(id).attendance()::poll).takeWhile(Objects::nonNull)
+            .map(Attendance.Notice::describe).toList();
+    }
+
+    @Test
+    void eachLossAndEachReturnIsToldOnce() {
+        for (int outage = 0; outage < 2; outage++) {
+            group.network.cut(1, 3);
+            group.runsFor(3_000);
+            assertLinesMatch(List.of("node 3 at third:7000 has not answered for 6.. ms.*"), lines(1));
+            group.network.heal();
+            group.runsFor(1_000);
+            assertLinesMatch(List.of("node 3 at third:7000 answers again after 3... ms"), lines(1));
+        }
+        assertEquals(List.of(), lines(2), "followers are silent among each other");
+    }
+
+    @Test
+    void aLeaderSaysThatItHasLostItsMajority() {
+        group.network.cut(1, 2);
+        group.network.cut(1, 3);
+        group.runsFor(3_000);
+        assertEquals(List.of("no majority has answered within 300 ms (silent: node 2, node 3 at third:7000). This"
+            + " leader steps down. Check the other members and the network to them"), lines(1));
+    }
+}
