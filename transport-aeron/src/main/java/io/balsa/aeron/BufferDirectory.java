@@ -17,9 +17,9 @@ import org.agrona.IoUtil;
 /**
  * Where the driver's files go: in memory if there is room, else on the node's own disk with a warning.
  *
- * @param longestTerm the length to which terms may grow there
+ * @param growthLimit see {@link BufferPlan#growthLimit}
  */
-record BufferDirectory(Path path, BufferPlan plan, int longestTerm, String description) {
+record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String description) {
     /** Where Aeron puts what it sends, and what it receives. */
     static final List<String> LOG_FOLDERS = List.of("publications", "images");
 
@@ -62,8 +62,7 @@ record BufferDirectory(Path path, BufferPlan plan, int longestTerm, String descr
     private static BufferDirectory of(AeronConfig config, Path path, BufferPlan chosen, long free, long memory,
                                       String warning) {
         final BufferPlan plan = chosen.loopback() ? chosen : chosen.offHost(config.mtu());
-        return new BufferDirectory(path, plan,
-            plan.longestTerm(config.profile().isPresent(), config.peers().size(), free, memory),
+        return new BufferDirectory(path, plan, plan.growthLimit(config.profile().isPresent(), free, memory),
             plan.describe() + ", in " + path + warning);
     }
 

@@ -117,13 +117,13 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
     }
 
     /**
-     * Returns the longest term to which logs may grow, so that two for each peer fit beside the planned ones.
+     * Returns how many bytes all files may take when terms grow. The room for newcomers stays free.
      *
      * @param isAsked whether the profile was configured, and so its budget holds
      */
-    int longestTerm(boolean isAsked, int peers, long free, long memory) {
+    long growthLimit(boolean isAsked, long free, long memory) {
         final long allowed = isAsked ? profile.budget : memory / SHARE_ONCE_GROWN;
-        return TermLengths.fitting(Math.min(allowed, free) - grown, 2 * Math.max(peers, NEWCOMERS));
+        return Math.min(allowed, free) - (grown - total);
     }
 
     Channel controlChannel(InetSocketAddress to) {

@@ -12,6 +12,10 @@ import java.net.InetSocketAddress;
 record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
     String uri(int termLength) {
         return AeronTransport.channel(address) + "|term-length=" + termLength + "|pub-wnd="
-            + Math.min(unsent, termLength / 2) + "|mtu=" + mtu;
+            + publicationWindow(termLength) + "|mtu=" + mtu;
+    }
+
+    int publicationWindow(int termLength) {
+        return Math.min(unsent, termLength / 2);
     }
 }

@@ -1,12 +1,11 @@
 package io.balsa.aeron;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 import io.aeron.driver.MediaDriver;
@@ -20,8 +19,8 @@ final class DriverSockets {
     final Gates gates;
     final Flows flows;
     private final Optional<LinkFaults> faults;
-    /** The hosts that are watched, and whether each has sent something since. */
-    private final Map<InetAddress, Boolean> heard = new HashMap<>();
+    /** The checks whose peer does not answer; mostly none. */
+    final List<PortCheck> watching = new ArrayList<>();
     private long batch;
     private boolean hasMore;
 
@@ -72,18 +71,9 @@ final class DriverSockets {
     }
 
     void onDatagram(InetSocketAddress source) {
-        if (!heard.isEmpty()) {
-            heard.replace(source.getAddress(), true);
+        for (int i = 0; i < watching.size(); i++) {
+            watching.get(i).onDatagram(source);
         }
-    }
-
-    /** Returns whether this host has sent to a listening port since the last call, and watches it from now on. */
-    boolean takeHeard(InetAddress host) {
-        return Boolean.TRUE.equals(heard.put(host, false));
-    }
-
-    void unwatch(InetAddress host) {
-        heard.remove(host);
     }
 
     /** Sends a datagram, or returns 0. Aeron's own send keeps an error record for each address that it fails on. */

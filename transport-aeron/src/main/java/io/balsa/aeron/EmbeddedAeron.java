@@ -72,11 +72,12 @@ final class EmbeddedAeron implements AutoCloseable {
         try {
             bell = new SocketBell();
             final DriverSockets sockets =
-                new DriverSockets(bell, gates, new Flows(tuning::isOnThisHost, directory.longestTerm()), faults);
+                new DriverSockets(bell, gates, new Flows(tuning::isOnThisHost, directory.growthLimit()), faults);
             sockets.installIn(driverContext);
             tuning.apply(driverContext, clientContext);
             driver = MediaDriver.launch(driverContext);
             gates.follow(driverContext.nanoClock());
+            sockets.flows.onLaunched(driverContext);
             directory.restrictToOwner();
             allocateLossReport(directory);
             clientContext.driverAgentInvoker(driver.sharedAgentInvoker());

@@ -7,22 +7,25 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.UnicastFlowControl;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.status.AtomicCounter;
 
 /** Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. */
 final class Flows {
     private final Predicate<InetAddress> isOnThisHost;
-    private final int longestTerm;
+    private final long growthLimit;
     private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
     private final Long2ObjectHashMap<ReceiveFlow> receiving = new Long2ObjectHashMap<>();
     /** Waits for its publication, which an invoked driver makes or refuses within the same call. */
     private SendFlow initialized;
+    private AtomicCounter mappedBytes;
 
-    Flows(Predicate<InetAddress> isOnThisHost, int longestTerm) {
+    Flows(Predicate<InetAddress> isOnThisHost, long growthLimit) {
         this.isOnThisHost = isOnThisHost;
-        this.longestTerm = longestTerm;
+        this.growthLimit = growthLimit;
     }
 
     void installIn(MediaDriver.Context driver) {
@@ -33,16 +36,20 @@ final class Flows {
             (registrationId, channel, streamId, sessionId, term, mtu, control, source, clock, context, counters) -> {
                 final long key = Hashing.compoundKey(sessionId, streamId);
                 final ReceiveFlow flow = new ReceiveFlow(this, key, control,
-                    Configuration.receiverWindowLength(term, context.initialWindowLength()), longestTerm,
+                    Configuration.receiverWindowLength(term, context.initialWindowLength()),
                     context.receiverCachedNanoClock().nanoTime());
                 receiving.put(key, flow);
                 return flow;
             });
     }
 
-    /** Returns the longest term for which this driver has memory. */
+    void onLaunched(MediaDriver.Context driver) {
+        mappedBytes = driver.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
+    }
+
+    /** Returns the longest term for which this driver has memory now. */
     int longestTerm() {
-        return longestTerm;
+        return TermLengths.fitting(growthLimit - mappedBytes.get());
     }
 
     /** Returns whether some publication goes to another host. */

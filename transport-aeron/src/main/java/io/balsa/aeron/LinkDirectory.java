@@ -33,8 +33,6 @@ final class LinkDirectory implements AutoCloseable {
     private static final String LOCK = ".lock";
     private static final Pattern NAME = Pattern.compile("(" + PREFIX + "\\d{1,18}-[0-9a-f]+)(" + LOCK + ")?");
     private static final SecureRandom RANDOM = new SecureRandom();
-    /** The memory for longer terms is shared out among this many peers. */
-    private static final int BUSY_PEERS = 16;
 
     private final Path folder;
     private final FileChannel lock;
@@ -71,10 +69,10 @@ final class LinkDirectory implements AutoCloseable {
 
     /** Starts a driver in the folder. */
     EmbeddedAeron launch(BufferPlan plan, Gates gates, EmbeddedAeron.Tuning tuning) {
-        final int longestTerm = plan.longestTerm(false, BUSY_PEERS, BufferDirectory.freeBytes(folder.getParent()),
-            MemoryLimit.besideHeap());
+        final long growthLimit =
+            plan.growthLimit(false, BufferDirectory.freeBytes(folder.getParent()), MemoryLimit.besideHeap());
         return EmbeddedAeron.launch(Optional.empty(), gates,
-            new BufferDirectory(folder, plan, longestTerm, plan.describe()), tuning);
+            new BufferDirectory(folder, plan, growthLimit, plan.describe()), tuning);
     }
 
     /** Gives the name up. The driver has ended, and has removed its folder. */

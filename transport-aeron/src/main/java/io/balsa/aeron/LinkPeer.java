@@ -18,6 +18,7 @@ final class LinkPeer {
     private final BufferPlan plan;
     private final ArrayDeque<UnsafeBuffer> parts = new ArrayDeque<>();
     private long waitingSinceNs;
+    private long undelivered;
 
     LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan) {
         this.lookup = lookup;
@@ -74,12 +75,14 @@ final class LinkPeer {
     /** The parts of a message share one session, so a long message gets its terms before it begins. */
     private boolean awaitsLongerTerms(boolean begins, long nowNs) {
         outbound.fitTerms((long) parts.size() * PART, begins, nowNs);
-        return begins && outbound.isPreparingTerms();
+        return begins && outbound.expectsNewTerms(nowNs);
     }
 
-    /** Returns whether more than one part is on its way to a peer that answers. */
-    boolean isTransferring() {
-        return outbound.undeliveredBytes() > PART;
+    /** Returns whether more than one part is on its way, and some of it has arrived since the last call. */
+    boolean takeProgress() {
+        final long before = undelivered;
+        undelivered = outbound.undeliveredBytes();
+        return undelivered > PART && undelivered < before;
     }
 
     /** Whether {@link #flush} has something to do soon though nothing is added. */

@@ -60,6 +60,9 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
     @Override
     public int onDataPacket(DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source,
                             int transportIndex) {
+        if (length < DataHeaderFlyweight.HEADER_LENGTH) {
+            return 0; // Aeron would read the rest of the header from the datagram before
+        }
         final int taken = super.onDataPacket(header, buffer, length, source, transportIndex);
         final ReceiveFlow flow = taken > 0 ? sockets.flows.receiving(header.sessionId(), header.streamId()) : null;
         if (flow != null) {
@@ -91,7 +94,8 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
         } else if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
             status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
             status.frameLength(STATUS_LENGTH);
-            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, clock.nanoTime());
+            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.flows.longestTerm(),
+                clock.nanoTime());
             sendTo(statusBytes.clear(), flow.sender());
         } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK || flow.admitsNak(clock.nanoTime())) {
             sendTo(buffer, flow.sender());

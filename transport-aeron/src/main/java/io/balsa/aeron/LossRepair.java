@@ -73,9 +73,8 @@ final class LossRepair {
             newestReported = report.newest;
             waitingSinceNs = nowNs;
             doublings = 0;
-            // A report that was held for long would bring the drift between two clocks into the sample.
-            if (sent.isKept(report.newest) && report.heldNs < LONGEST_PAUSE_NS) {
-                roundTrip.onSample(nowNs - sent.sentNs(report.newest) - report.heldNs, nowNs);
+            if (sent.isKept(report.newest)) {
+                sample(nowNs - sent.sentNs(report.newest), report.heldNs, nowNs);
             }
         }
         for (long number = Math.max(sent.oldest(), report.newest - Report.SPAN); number <= report.newest; number++) {
@@ -135,6 +134,13 @@ final class LossRepair {
         }
         lost.clear();
         isWaiting = false;
+    }
+
+    /** Leaves out what measures a stopped process or the drift between two clocks. */
+    private void sample(long ageNs, long heldNs, long nowNs) {
+        if (ageNs < EmbeddedAeron.CONNECTION_TIMEOUT_NS && heldNs < LONGEST_PAUSE_NS) {
+            roundTrip.onSample(ageNs - heldNs, nowNs);
+        }
     }
 
     private int findLost(long nowNs) {

@@ -170,8 +170,8 @@ final class Outbound {
         return termChange.isUnderWay() ? 0 : 1;
     }
 
-    boolean isPreparingTerms() {
-        return termChange.isPreparing();
+    boolean expectsNewTerms(long nowNs) {
+        return termChange.isImminent(roundTripNs(), nowNs);
     }
 
     boolean isChangingTerms() {
@@ -188,7 +188,8 @@ final class Outbound {
         if (!isAnswered()) {
             return 0;
         }
-        final long delivered = flow == null ? publication.positionLimit() - channel.unsent() : flow.deliveredPosition();
+        final long delivered = flow != null ? flow.deliveredPosition()
+            : publication.positionLimit() - channel.publicationWindow(publication.termBufferLength());
         return Math.max(0, publication.position() - Math.max(0, delivered)) + termChange.undeliveredBytes();
     }
 
@@ -235,6 +236,9 @@ final class Outbound {
 
     private void release() {
         termChange.cancel();
+        if (flow != null) {
+            flow.hold(false); // Aeron frees a log only once it has sent all of it
+        }
         publication.close();
         publication = null;
         flow = null;

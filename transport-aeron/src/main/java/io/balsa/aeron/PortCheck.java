@@ -14,6 +14,7 @@ final class PortCheck {
     private final SilentPort oneWay = new SilentPort();
     private final SilentPort snapshots = new SilentPort();
     private boolean wasReached;
+    private boolean hasSent;
 
     PortCheck(String peer, InetSocketAddress address, DriverSockets sockets) {
         this.peer = peer;
@@ -24,10 +25,12 @@ final class PortCheck {
     /** Checks both ports; called a few times a second. */
     void check(Outbound control, Outbound snapshot, long nowNs) {
         final boolean isAnswered = control.isAnswered();
-        final boolean isHeard = !isAnswered && sockets.takeHeard(address.getAddress());
-        if (isAnswered) {
-            wasReached = true;
-            close();
+        final boolean isHeard = hasSent;
+        hasSent = false;
+        wasReached |= isAnswered;
+        close();
+        if (!isAnswered) {
+            sockets.watching.add(this);
         }
         final int port = address.getPort();
         if (neverReached.isNews(wasReached, !isHeard, nowNs)) {
@@ -36,7 +39,8 @@ final class PortCheck {
         }
         if (oneWay.isNews(isAnswered, isHeard, nowNs)) {
             EmbeddedAeron.warn(peer + " does not answer on UDP port " + port + ", though its host sends to this node. "
-                + "Let datagrams to that port pass the firewalls, and its answers, which go to random ports here");
+                + "If it runs with the same cluster key, a firewall drops datagrams to that port, or the answers, "
+                + "which go to random ports here: let both pass");
         }
         if (snapshots.isNews(snapshot.isAnswered(), isAnswered && snapshot.isOpen(), nowNs)) {
             EmbeddedAeron.warn(peer + " needs a snapshot and does not answer on UDP port " + (port + 1)
@@ -44,7 +48,12 @@ final class PortCheck {
         }
     }
 
+    /** Notes a datagram at a listening port, before its seal is checked. */
+    void onDatagram(InetSocketAddress source) {
+        hasSent |= source.getAddress().equals(address.getAddress());
+    }
+
     void close() {
-        sockets.unwatch(address.getAddress());
+        sockets.watching.remove(this);
     }
 }

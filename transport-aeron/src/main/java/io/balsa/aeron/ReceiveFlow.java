@@ -26,12 +26,11 @@ final class ReceiveFlow implements CongestionControl {
     private boolean hasJustReceived;
     private boolean hasNews;
 
-    ReceiveFlow(Flows flows, long key, InetSocketAddress sender, int window, int longestTerm, long nowNs) {
+    ReceiveFlow(Flows flows, long key, InetSocketAddress sender, int window, long nowNs) {
         this.flows = flows;
         this.key = key;
         this.sender = sender;
         this.window = window;
-        report.longestTerm = longestTerm;
         reportedNs = nowNs - Report.INTERVAL_NS;
         newestNs = nowNs;
         nakNs = nowNs;
@@ -74,7 +73,8 @@ final class ReceiveFlow implements CongestionControl {
         return hasNews ? reportedNs + Report.INTERVAL_NS - nowNs : Long.MAX_VALUE;
     }
 
-    void writeReport(MutableDirectBuffer buffer, int offset, long nowNs) {
+    void writeReport(MutableDirectBuffer buffer, int offset, int longestTerm, long nowNs) {
+        report.longestTerm = longestTerm;
         report.heldNs = nowNs - newestNs;
         report.write(buffer, offset);
         reportedNs = nowNs;

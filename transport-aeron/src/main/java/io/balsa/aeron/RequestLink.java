@@ -306,7 +306,7 @@ public final class RequestLink implements AutoCloseable {
         for (final Map.Entry<Endpoint, LinkPeer> peer : peers.entrySet()) {
             try {
                 work += peer.getValue().flush(nowNs);
-                if (peer.getValue().isTransferring()) {
+                if (peer.getValue().takeProgress()) {
                     transferredNs = nowNs;
                 }
             } catch (AeronException e) { // no room: this one peer is tried again in a while

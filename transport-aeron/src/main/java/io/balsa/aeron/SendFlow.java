@@ -100,8 +100,9 @@ final class SendFlow extends UnicastFlowControl {
         }
         final long span = sentPosition - repair.rebuilt();
         report.read(status, StatusMessageFlyweight.HEADER_LENGTH);
+        report.rebuilt = Math.min(report.rebuilt, sentPosition);
         repair.onReport(report, clock.nanoTime());
-        if (!roundTrip.hasQueue() && sentPosition - repair.rebuilt() < span) {
+        if (!roundTrip.isOverLimit() && sentPosition - repair.rebuilt() < span) {
             peakSpan = Math.max(peakSpan, span);
         }
         // The window in the message guards the receiver's socket against unpaced bursts. Its log takes more.
@@ -152,7 +153,7 @@ final class SendFlow extends UnicastFlowControl {
         return isReported ? report.longestTerm : 0;
     }
 
-    /** Returns the most of the log that was under way while the path had no queue, since {@link #resetPeakSpan}. */
+    /** Returns the most of the log that was under way while the receiver kept pace, since {@link #resetPeakSpan}. */
     long peakSpan() {
         return peakSpan;
     }

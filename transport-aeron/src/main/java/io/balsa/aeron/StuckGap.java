@@ -44,7 +44,7 @@ final class StuckGap {
             told = true;
             operator.accept("short datagrams reach UDP " + OwnAddress.text(receiver) + " and those of " + longest
                 + " bytes plus headers do not, so sending there has stopped. The path's MTU is probably smaller: "
-                + "raise it, or lower AeronConfig.mtu");
+                + "raise it, or for a member's ports lower AeronConfig.mtu");
         }
     }
 }

@@ -15,6 +15,8 @@ import org.agrona.CloseHelper;
 final class TermChange {
     /** Long terms are given back after a period of this length without need for them. */
     static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
+    /** Enough for both ends to make a log. */
+    private static final long ALLOCATION_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
 
     private final Aeron client;
@@ -35,8 +37,12 @@ final class TermChange {
         periodBeganNs = nowNs;
     }
 
-    /** Returns whether a successor is being made or connected. */
-    boolean isPreparing() {
+    /** Returns whether a successor is being connected, and is not late yet. */
+    boolean isImminent(long roundTripNs, long nowNs) {
+        return isPreparing() && nowNs - periodBeganNs < ALLOCATION_NS + 2 * roundTripNs;
+    }
+
+    private boolean isPreparing() {
         return registrationId != NOT_ASKED || successor != null;
     }
 
@@ -57,8 +63,9 @@ final class TermChange {
         if (nowNs - periodBeganNs >= UNUSED_NS) {
             periodBeganNs = nowNs;
             hasFailed = false;
-            if (term > channel.term() && !TermLengths.isTight(channel.term(), Math.max(flow.peakSpan(), expected))) {
-                registrationId = client.asyncAddExclusivePublication(channel.uri(channel.term()), streamId);
+            final int enough = Math.max(channel.term(), TermLengths.holding(8 * Math.max(flow.peakSpan(), expected)));
+            if (enough < term) {
+                registrationId = client.asyncAddExclusivePublication(channel.uri(enough), streamId);
             }
             flow.resetPeakSpan();
         } else if (!hasFailed && flow.longestTerm() > 0
@@ -77,8 +84,8 @@ final class TermChange {
         } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !toldOfMemory) {
             toldOfMemory = true;
             EmbeddedAeron.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
-                + OwnAddress.text(channel.address()) + " to " + (term >> 11) + " KiB a round trip. For more, give that "
-                + "process more memory and shared memory (docker: --shm-size), and no fixed Profile");
+                + OwnAddress.text(channel.address()) + " to " + (TermLengths.window(term) >> 10) + " KiB a round trip. "
+                + "Give that process more memory and shared memory (docker: --shm-size), and no fixed Profile");
         }
     }
 

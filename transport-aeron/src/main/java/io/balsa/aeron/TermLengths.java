@@ -24,9 +24,9 @@ final class TermLengths {
         return term / 2 - Math.min(term / 7, LONGEST_PADDING);
     }
 
-    /** Returns the longest term that a path with this round trip can use. */
+    /** Returns the longest term that a path with this round trip can use; 0 stands for an unknown one. */
     static int usable(long roundTripNs) {
-        return holding(
+        return roundTripNs == 0 ? LONGEST : holding(
             TimeUnit.NANOSECONDS.toMicros(roundTripNs + Report.INTERVAL_NS) * (BYTES_PER_SECOND / 1_000_000));
     }
 
@@ -45,8 +45,8 @@ final class TermLengths {
         return Math.min(LONGEST, term * (term < SHORT ? 8 : 4));
     }
 
-    /** Returns the longest term of which so many logs fit into so many bytes, or 0. */
-    static int fitting(long bytes, int logs) {
-        return Integer.highestOneBit(Math.clamp(bytes / (3L * logs), 0, LONGEST));
+    /** Returns the longest term whose log leaves half of so many bytes to others, or the shortest that there is. */
+    static int fitting(long spareBytes) {
+        return Integer.highestOneBit(Math.clamp(spareBytes / 2 / 3, BufferPlan.CONTROL_TERM, LONGEST));
     }
 }

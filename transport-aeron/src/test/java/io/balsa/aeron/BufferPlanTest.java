@@ -103,11 +103,15 @@ class BufferPlanTest {
     @Test
     void termsGrowOnlyIntoMemoryThatIsSpare() {
         final BufferPlan small = BufferPlan.of(Profile.SMALL, PEERS, USUAL, false);
-        assertEquals(32 * MIB, small.longestTerm(false, PEERS, PLENTY, PLENTY));
-        assertEquals(2 * MIB, small.longestTerm(false, PEERS, 64 * MIB, PLENTY), "a container's shared memory");
-        assertEquals(8 * MIB, small.longestTerm(false, PEERS, PLENTY, 512 * MIB));
-        assertEquals(0, small.longestTerm(false, PEERS, PLENTY, 64 * MIB));
-        assertTrue(small.grown() + 12L * small.longestTerm(true, PEERS, PLENTY, PLENTY) <= Profile.SMALL.budget);
+        assertEquals(32 * MIB, longestTerm(small, false, PLENTY, PLENTY));
+        assertEquals(4 * MIB, longestTerm(small, false, 64 * MIB, PLENTY), "a container's shared memory");
+        assertEquals(16 * MIB, longestTerm(small, false, PLENTY, 512 * MIB));
+        assertEquals(BufferPlan.CONTROL_TERM, longestTerm(small, false, PLENTY, 64 * MIB));
+        assertTrue(small.grown() + 3L * longestTerm(small, true, PLENTY, PLENTY) <= Profile.SMALL.budget);
+    }
+
+    private static int longestTerm(BufferPlan plan, boolean isAsked, long free, long memory) {
+        return TermLengths.fitting(plan.growthLimit(isAsked, free, memory) - plan.total());
     }
 
     @Test

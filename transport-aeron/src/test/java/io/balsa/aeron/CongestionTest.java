@@ -70,6 +70,16 @@ class CongestionTest {
     }
 
     @Test
+    void aStoppedProcessDoesNotLengthenTheTimers() {
+        final ModelPath path = new ModelPath(FAR);
+        final Sender sender = warm(path);
+        sender.transfer(1);
+        path.pause(60_000);
+        path.run(200);
+        assertEquals(80e6, (double) sender.roundTrip.smoothedNs(), 1e6);
+    }
+
+    @Test
     void aDeadPathIsOnlyProbedAndIsFilledAgainAfterwards() {
         final ModelPath path = new ModelPath(new Shape(100, 20, 256, 0));
         final Sender sender = endless(path);

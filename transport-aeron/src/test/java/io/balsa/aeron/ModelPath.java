@@ -33,6 +33,11 @@ final class ModelPath {
         back.shape = shape;
     }
 
+    /** Stops all senders and receivers for a while. */
+    void pause(long milliseconds) {
+        nowNs += milliseconds * 1_000_000;
+    }
+
     void run(long milliseconds) {
         for (final long endNs = nowNs + milliseconds * 1_000_000; nowNs < endNs; nowNs += TURN_NS) {
             out.deliver(nowNs);
@@ -46,7 +51,7 @@ final class ModelPath {
     final class Sender {
         final RoundTrip roundTrip = new RoundTrip(nowNs);
         final LossRepair repair;
-        private final ReceiveFlow receiver = new ReceiveFlow(null, 0, null, 0, 0, nowNs);
+        private final ReceiveFlow receiver = new ReceiveFlow(null, 0, null, 0, nowNs);
         private final BitSet arrived = new BitSet();
         /** Which datagrams are lost on purpose, by their numbers. */
         LongPredicate loses = number -> false;
@@ -95,7 +100,7 @@ final class ModelPath {
             if (CongestionControl.shouldForceStatusMessage(
                 receiver.onTrackRebuild(nowNs, 0, 0, 0, 0, (long) delivered * DATAGRAM, false))) {
                 final UnsafeBuffer bytes = new UnsafeBuffer(new byte[Report.LENGTH]);
-                receiver.writeReport(bytes, 0, nowNs);
+                receiver.writeReport(bytes, 0, 0, nowNs);
                 back.send(Report.LENGTH, nowNs, () -> {
                     final Report report = new Report();
                     report.read(bytes, 0);
