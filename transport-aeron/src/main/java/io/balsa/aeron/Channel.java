@@ -10,7 +10,17 @@ import java.net.InetSocketAddress;
  * @param mtu    the longest datagram
  */
 record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
-    String uri(int termLength) {
+    /** Names a publication whose pages Aeron allocates. */
+    String uri() {
+        return uri(term) + "|sparse=false";
+    }
+
+    /** Names a publication whose pages a {@link LogAllocator} allocates. */
+    String sparseUri(int termLength) {
+        return uri(termLength) + "|sparse=true";
+    }
+
+    private String uri(int termLength) {
         return AeronTransport.channel(address) + "|term-length=" + termLength + "|pub-wnd="
             + publicationWindow(termLength) + "|mtu=" + mtu;
     }

@@ -71,13 +71,14 @@ final class EmbeddedAeron implements AutoCloseable {
         MediaDriver driver = null;
         try {
             bell = new SocketBell();
-            final DriverSockets sockets =
-                new DriverSockets(bell, gates, new Flows(tuning::isOnThisHost, directory.growthLimit()), faults);
+            final Flows flows =
+                new Flows(tuning::isOnThisHost, directory.growthLimit(), new LogAllocator(directory, tuning::offLoop));
+            final DriverSockets sockets = new DriverSockets(bell, gates, flows, faults);
             sockets.installIn(driverContext);
             tuning.apply(driverContext, clientContext);
             driver = MediaDriver.launch(driverContext);
             gates.follow(driverContext.nanoClock());
-            sockets.flows.onLaunched(driverContext);
+            flows.onLaunched(driverContext);
             directory.restrictToOwner();
             allocateLossReport(directory);
             clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
@@ -196,7 +197,6 @@ final class EmbeddedAeron implements AutoCloseable {
             // Room is checked by the plan, and again by the driver for each log; a low-water warning adds nothing.
             .performStorageChecks(true)
             .lowStorageWarningThreshold(0)
-            .termBufferSparseFile(false)
             .publicationTermBufferLength(plan.appendTerm())
             .ipcTermBufferLength(LogBufferDescriptor.TERM_MIN_LENGTH)
             .counterValuesBufferLength(BufferPlan.COUNTER_VALUES)
@@ -257,6 +257,11 @@ final class EmbeddedAeron implements AutoCloseable {
         /** Whether one long datagram gets there, without a network that needs congestion control. */
         default boolean isOnThisHost(InetAddress address) {
             return address.isLoopbackAddress();
+        }
+
+        /** Runs the allocation of a long log. */
+        default void offLoop(Runnable task) {
+            Thread.ofPlatform().daemon().name("balsa-buffers").start(task);
         }
     }
 

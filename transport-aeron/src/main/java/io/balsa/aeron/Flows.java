@@ -15,6 +15,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 /** Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. */
 final class Flows {
+    final LogAllocator allocator;
     private final Predicate<InetAddress> isOnThisHost;
     private final long growthLimit;
     private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
@@ -23,19 +24,21 @@ final class Flows {
     private SendFlow initialized;
     private AtomicCounter mappedBytes;
 
-    Flows(Predicate<InetAddress> isOnThisHost, long growthLimit) {
+    Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator) {
+        this.allocator = allocator;
         this.isOnThisHost = isOnThisHost;
         this.growthLimit = growthLimit;
     }
 
     void installIn(MediaDriver.Context driver) {
+        driver.termBufferSparseFile(allocator.hasSparseImages());
         driver.unicastFlowControlSupplier(
             (channel, streamId, registrationId) -> isOnThisHost.test(channel.remoteData().getAddress())
                 ? new UnicastFlowControl() : new SendFlow(this));
         driver.congestControlSupplier(
             (registrationId, channel, streamId, sessionId, term, mtu, control, source, clock, context, counters) -> {
                 final long key = Hashing.compoundKey(sessionId, streamId);
-                final ReceiveFlow flow = new ReceiveFlow(this, key, control,
+                final ReceiveFlow flow = new ReceiveFlow(this, key, control, allocator.image(registrationId, term),
                     Configuration.receiverWindowLength(term, context.initialWindowLength()),
                     context.receiverCachedNanoClock().nanoTime());
                 receiving.put(key, flow);

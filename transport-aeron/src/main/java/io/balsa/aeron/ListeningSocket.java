@@ -63,9 +63,12 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
         if (length < DataHeaderFlyweight.HEADER_LENGTH) {
             return 0; // Aeron would read the rest of the header from the datagram before
         }
+        final ReceiveFlow flow = sockets.flows.receiving(header.sessionId(), header.streamId());
+        if (flow != null && !flow.isReady()) {
+            return 0;
+        }
         final int taken = super.onDataPacket(header, buffer, length, source, transportIndex);
-        final ReceiveFlow flow = taken > 0 ? sockets.flows.receiving(header.sessionId(), header.streamId()) : null;
-        if (flow != null) {
+        if (flow != null && taken > 0) {
             flow.follow(source);
             if (header.reservedValue() > 0) {
                 onNumbered(flow, header, length, clock.nanoTime());
@@ -91,7 +94,13 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
         final ReceiveFlow flow = sockets.flows.receiving(reply.sessionId(), reply.streamId());
         if (flow == null) {
             super.send(buffer, length, connections);
-        } else if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
+        } else if (flow.isReady()) {
+            sendReply(flow, buffer);
+        }
+    }
+
+    private void sendReply(ReceiveFlow flow, ByteBuffer buffer) {
+        if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
             status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
             status.frameLength(STATUS_LENGTH);
             flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.flows.longestTerm(),

@@ -134,7 +134,7 @@ final class Outbound {
             if (nowNs - nextAtNs < 0) {
                 return 0;
             }
-            registrationId = client.asyncAddExclusivePublication(channel.uri(channel.term()), streamId);
+            registrationId = client.asyncAddExclusivePublication(channel.uri(), streamId);
             return 1;
         }
         try {

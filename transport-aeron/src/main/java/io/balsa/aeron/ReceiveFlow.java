@@ -1,6 +1,7 @@
 package io.balsa.aeron;
 
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.driver.CongestionControl;
@@ -16,6 +17,7 @@ final class ReceiveFlow implements CongestionControl {
 
     private final Flows flows;
     private final long key;
+    private final CompletableFuture<Boolean> allocated;
     private final int window;
     private final Report report = new Report();
     private InetSocketAddress sender;
@@ -26,7 +28,9 @@ final class ReceiveFlow implements CongestionControl {
     private boolean hasJustReceived;
     private boolean hasNews;
 
-    ReceiveFlow(Flows flows, long key, InetSocketAddress sender, int window, long nowNs) {
+    ReceiveFlow(Flows flows, long key, InetSocketAddress sender, CompletableFuture<Boolean> allocated, int window,
+                long nowNs) {
+        this.allocated = allocated;
         this.flows = flows;
         this.key = key;
         this.sender = sender;
@@ -46,6 +50,11 @@ final class ReceiveFlow implements CongestionControl {
         unreported++;
         hasJustReceived = true;
         return skips;
+    }
+
+    /** Returns whether the image has its pages. Until then it takes no datagram and sends no reply. */
+    boolean isReady() {
+        return allocated.getNow(false);
     }
 
     /** Directs replies to the source of a datagram. Aeron would keep the first one, which a NAT may have dropped. */

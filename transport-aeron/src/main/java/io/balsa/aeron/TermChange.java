@@ -1,5 +1,6 @@
 package io.balsa.aeron;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.Aeron;
@@ -24,6 +25,7 @@ final class TermChange {
     private final int streamId;
     private long registrationId = NOT_ASKED;
     private ExclusivePublication successor;
+    private CompletableFuture<Boolean> allocated;
     private ExclusivePublication predecessor;
     private long periodBeganNs;
     /** Whether an attempt has failed in this period. */
@@ -65,7 +67,7 @@ final class TermChange {
             hasFailed = false;
             final int enough = Math.max(channel.term(), TermLengths.holding(8 * Math.max(flow.peakSpan(), expected)));
             if (enough < term) {
-                registrationId = client.asyncAddExclusivePublication(channel.uri(enough), streamId);
+                registrationId = client.asyncAddExclusivePublication(channel.sparseUri(enough), streamId);
             }
             flow.resetPeakSpan();
         } else if (!hasFailed && flow.longestTerm() > 0
@@ -80,7 +82,7 @@ final class TermChange {
         final int length = Math.min(wanted, Math.min(flows.longestTerm(), Integer.highestOneBit(flow.longestTerm())));
         if (length > term) {
             periodBeganNs = nowNs;
-            registrationId = client.asyncAddExclusivePublication(channel.uri(length), streamId);
+            registrationId = client.asyncAddExclusivePublication(channel.sparseUri(length), streamId);
         } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !toldOfMemory) {
             toldOfMemory = true;
             EmbeddedAeron.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
@@ -102,9 +104,9 @@ final class TermChange {
             }
         } else if (successor == null) {
             fetchSuccessor();
-        } else if (!successor.isConnected()) {
+        } else if (!successor.isConnected() || !allocated.getNow(false)) {
             if (nowNs - periodBeganNs >= EmbeddedAeron.IMAGE_TIMEOUT_NS) {
-                hasFailed = true; // the peer is gone, or its memory is used up
+                hasFailed = true; // the peer is gone, or the memory of one end is used up
                 cancel();
             }
         } else if (maySwitch) {
@@ -139,6 +141,9 @@ final class TermChange {
             successor = client.getExclusivePublication(registrationId);
         } catch (RegistrationException e) {
             hasFailed = true; // the driver has reported why; the current publication goes on
+        }
+        if (successor != null) {
+            allocated = flows.allocator.publication(registrationId, successor.termBufferLength());
         }
         if (successor != null || hasFailed) {
             registrationId = NOT_ASKED;

@@ -10,7 +10,6 @@ final class TermLengths {
     static final int LONGEST = 32 << 20;
     /** Twice 1 Gbit/s, since a lost datagram holds the window for a second round trip. */
     private static final long BYTES_PER_SECOND = 250_000_000;
-    private static final int SHORT = 1 << 20;
     private static final int LONGEST_PADDING = 72 << 10;
 
     private TermLengths() {
@@ -42,7 +41,7 @@ final class TermLengths {
 
     /** Returns the next length. The steps are large because each costs a round trip. */
     static int after(int term) {
-        return Math.min(LONGEST, term * (term < SHORT ? 8 : 4));
+        return Math.min(LONGEST, 8 * term);
     }
 
     /** Returns the longest term whose log leaves half of so many bytes to others, or the shortest that there is. */

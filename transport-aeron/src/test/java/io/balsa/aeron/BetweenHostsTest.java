@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +88,24 @@ class BetweenHostsTest {
         });
         transfer(10);
         assertEquals(0, group.node(0).counters().errors() + group.node(1).counters().errors());
+    }
+
+    @ParameterizedTest(name = "the late end: {0}")
+    @ValueSource(ints = {0, 1})
+    void framesGoOnWhileALongLogIsAllocatedAndNoneIsOverwritten(int late) throws IOException {
+        final List<Runnable> allocations = new ArrayList<>();
+        start(new Shape(400, 80, 4_000, 0.5), config -> config, new SteppedClock() {
+            @Override
+            public void offLoop(Runnable task) {
+                allocations.add(task);
+            }
+        });
+        turnUntil(() -> !offer() && allocations.size() == 2);
+        allocations.get(1 - late).run();
+        final int before = received;
+        turnUntil(() -> !offer() && received > before + 100);
+        allocations.get(late).run();
+        transfer(200);
     }
 
     @Test
@@ -287,6 +306,11 @@ class BetweenHostsTest {
     }
 
     private class SteppedClock extends BetweenHosts {
+        @Override
+        public void offLoop(Runnable task) {
+            task.run();
+        }
+
         @Override
         public void apply(MediaDriver.Context driver, Aeron.Context client) {
             driver.nanoClock(() -> nowNs);
