@@ -132,7 +132,7 @@ final class CongestionWindow {
         cutNs = nowNs;
         ceiling = Math.min(window, (double) peak());
         window = Math.max(floor, ceiling * cut);
-        step = slowStep() / 4;
+        step = Math.max(slowStep() / 4, (ceiling - window) / 8);
         lostInRound = 0;
     }
 
@@ -141,9 +141,10 @@ final class CongestionWindow {
         return Math.sqrt(window * UNIT) / 2;
     }
 
-    /** Stays careful until the window is well above the last congestion. */
+    /** Is careful while the window is near the last congestion. */
     private double fastStep() {
-        return Math.min(step, window > 1.25 * ceiling ? window : Math.max(slowStep(), window / 8));
+        final double careful = Math.max(slowStep(), Math.max(window / 8, (ceiling - window) / 2));
+        return Math.min(step, window > 1.25 * ceiling ? window : careful);
     }
 
     /** A window that the sender leaves empty is untested, and does not grow. */
