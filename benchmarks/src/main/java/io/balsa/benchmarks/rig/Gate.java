@@ -41,6 +41,7 @@ final class Gate implements Answers {
     private final ByteBuffer out = ByteBuffer.allocateDirect(4 * ANSWER_BYTES * Caller.MOST_OUTSTANDING);
     private final boolean sleeps;
     private volatile Optional<SocketWait> wait = Optional.empty();
+    private volatile String lastRefusal = "";
 
     /** With {@code sleeps}, the serving thread waits in a {@link SocketWait} instead of polling. */
     Gate(boolean sleeps) {
@@ -61,6 +62,10 @@ final class Gate implements Answers {
 
     @Override
     public void failed(int slot, String why) {
+        if (Ports.ON_HOSTS && !why.equals(lastRefusal)) { // the answer has no room for it
+            lastRefusal = why;
+            System.err.println("gate: " + why);
+        }
         answers.offer(new Answer(FAILED, slot));
         wait.ifPresent(SocketWait::wake);
     }

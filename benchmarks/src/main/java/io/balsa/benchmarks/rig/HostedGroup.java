@@ -19,6 +19,7 @@ final class HostedGroup implements AutoCloseable {
     private static final List<Integer> ALL = IntStream.range(0, Subject.NODES).boxed().toList();
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration SHORT_PAUSE = Duration.ofMillis(5);
+    private static final long NOT_FORMED = -1;
 
     private final HostedMembers members;
     private final Setting setting;
@@ -27,7 +28,8 @@ final class HostedGroup implements AutoCloseable {
     private Subject client;
     private Caller caller;
     private int leader;
-    private long countedTerm;
+    private long leaderTerm;
+    private long countedTerm = NOT_FORMED;
 
     HostedGroup(HostedMembers members, Setting setting) {
         this.members = members;
@@ -39,13 +41,13 @@ final class HostedGroup implements AutoCloseable {
     void renew(boolean withSnapshots) throws Exception {
         snapshots = withSnapshots;
         running.clear();
+        countedTerm = NOT_FORMED;
         onAll(id -> {
             members.stop(id);
             Rig.delete(setting.home(id));
         });
         onAll(id -> members.start(id, snapshots));
         running.addAll(ALL);
-        countedTerm = Long.MAX_VALUE;
         connect();
     }
 
@@ -74,7 +76,8 @@ final class HostedGroup implements AutoCloseable {
         caller.firstAnswer(caller.writes(Command.some(1, Long.BYTES)));
         leader = client.leader();
         awaitFollowers();
-        countedTerm = term();
+        leaderTerm = term();
+        countedTerm = leaderTerm;
     }
 
     int leader() {
@@ -136,8 +139,13 @@ final class HostedGroup implements AutoCloseable {
 
     /** Returns how many terms have begun since the last call, or since the group started. */
     long newTerms() {
+        if (countedTerm == NOT_FORMED) {
+            return 0;
+        }
         final long before = countedTerm;
-        countedTerm = Math.max(before, term());
+        // A leader that has stepped down makes an election necessary, even if the link lets none succeed.
+        final boolean deposed = members.progress(leader).filter(Progress::leads).isEmpty();
+        countedTerm = Math.max(before, Math.max(deposed ? leaderTerm + 1 : leaderTerm, term()));
         return countedTerm - before;
     }
 

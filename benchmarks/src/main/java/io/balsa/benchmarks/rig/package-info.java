@@ -86,12 +86,13 @@
  * trip is one byte over TCP and back. For the row "loopback" the kernel alone joins the same hosts.
  * <li><b>pipelined</b> keeps enough values of 64 KB under way to fill the link. The payload counts once for each
  * follower, and the time runs until both have applied it. Bytes sent are all IP packets of the leader, dropped ones
- * included. The TCP stream runs equally long, until its last byte is answered.
+ * included. The TCP stream runs equally long, until its last byte is answered. Linux's usual {@code tcp_wmem}
+ * of 4 MiB bounds each TCP connection at 80 ms.
  * <li><b>snapshot</b> stops a follower, has the leader drop its log, and starts the follower again. The rate is taken
  * between 5 and 95 % of the bytes that arrive; "back after" includes the start and the restore. Bytes sent are those
  * addressed to that follower. TCP sends the same amount on a new connection. etcd's payload is its database file.
  * <li>Elections are summed over settling and repeats: Balsa's new terms, SOFAJRaft's up to its last leader, and etcd's
- * changes of leader.
+ * changes of leader. A leader that has stepped down counts as one at least.
  * <li>A repeat fails with a refused write, 20 s without an answer, or a follower that stays behind for 30 s. The table
  * gives the reason, and a new group goes on. The second failure ends that measure on that link.
  * <li>Where the cores of nodes, link and caller add up to the machine's, they set the limit. All nodes also share one
