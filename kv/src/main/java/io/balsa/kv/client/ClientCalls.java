@@ -2,6 +2,7 @@ package io.balsa.kv.client;
 
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(400);
     /** At most this part of a call's time, so that a short one reaches another node as well. */
     private static final int TRIES_PER_CALL = 4;
+    /** A request gets that patience again for every so many bytes: 10 Mbit/s, shared with four followers. */
+    private static final long BYTES_PER_PATIENCE = 100_000;
     private static final long FAREWELL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long REFRESH_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long NO_SESSION = 0;
@@ -183,6 +186,9 @@ public final class ClientCalls implements AutoCloseable {
     }
 
     static String reason(IOException e) {
+        if (e instanceof UnknownHostException) {
+            return "the name is unknown here";
+        }
         return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     }
 
@@ -227,6 +233,7 @@ public final class ClientCalls implements AutoCloseable {
                 LockSupport.parkNanos(Math.min(pauseNs, deadlineNs - System.nanoTime()));
                 pauseNs = Math.min(pauseNs * 2, LONGEST_PAUSE_NS);
             }
+            lastTrouble += denials.aboutTheLeader();
             throw unknown
                 ? new CallException(Fate.UNKNOWN, "it may have been executed: " + lastTrouble)
                 : new CallException(Fate.UNAVAILABLE, "not executed: " + lastTrouble);
@@ -251,10 +258,11 @@ public final class ClientCalls implements AutoCloseable {
                         : connector.open(address, answerByNs, deadlineNs);
                 }
                 final long startNs = System.nanoTime();
-                final long untilNs = Math.min(deadlineNs, startNs + patienceNs);
+                final long untilNs = Math.min(deadlineNs, startNs + allowedNs(startNs));
                 sent = true; // a part of it may get there even if the rest fails
                 final KvReply reply = exchange.ask(connection, words, untilNs);
                 lastAnswerNs = System.nanoTime() - startNs;
+                denials.answered(address);
                 refreshNodes(address, !(reply instanceof KvReply.Failure));
                 return understood(reply, address);
             } catch (NotLeaderException e) {
@@ -272,6 +280,18 @@ public final class ClientCalls implements AutoCloseable {
                 }
                 return null;
             }
+        }
+
+        /** Returns how long the answer may take. A node gets more for a long request, once it has shown to be there. */
+        private long allowedNs(long startNs) throws IOException {
+            long bytes = 0;
+            for (final byte[] word : words) {
+                bytes += word.length;
+            }
+            if (bytes >= BYTES_PER_PATIENCE) {
+                connection.requestReceipt(startNs + patienceNs);
+            }
+            return patienceNs * (1 + bytes / BYTES_PER_PATIENCE);
         }
 
         private CallException denied(String why) {
@@ -304,6 +324,7 @@ public final class ClientCalls implements AutoCloseable {
             lastTrouble = address + ": " + failure.code() + " " + failure.message();
             return switch (failure.code()) {
                 case NOTLEADER -> {
+                    denials.leaderIs(failure.message());
                     follow(failure.message());
                     yield null;
                 }

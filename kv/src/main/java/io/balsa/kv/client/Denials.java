@@ -2,7 +2,9 @@ package io.balsa.kv.client;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.data.KvReply;
@@ -12,9 +14,12 @@ import io.balsa.kv.resp.HostPort;
 /** Decides when a call gives up because nodes do not let its client in. One bad certificate must not end it. */
 final class Denials {
     private final List<HostPort> denying = new ArrayList<>();
+    private final Map<String, String> reasons = new HashMap<>();
+    private String leader = "";
 
     /** Takes the failure of an attempt, and tells whether further attempts are useless. */
     boolean isFinal(HostPort node, IOException failure, List<HostPort> nodes) {
+        reasons.putIfAbsent(node.toString(), ClientCalls.reason(failure));
         if (!(failure instanceof DeniedException denied)) {
             return false;
         }
@@ -22,6 +27,21 @@ final class Denials {
             denying.add(node);
         }
         return denied.isEverywhere() || denying.containsAll(nodes);
+    }
+
+    void answered(HostPort node) {
+        reasons.remove(node.toString());
+    }
+
+    /** Notes whom a node has named as the leader. */
+    void leaderIs(String address) {
+        leader = address;
+    }
+
+    /** Returns what a failed call adds where the leader was out of reach: its last attempt may have gone elsewhere. */
+    String aboutTheLeader() {
+        return !reasons.containsKey(leader) ? "" : "; the leader at TCP " + leader + " did not answer ("
+            + reasons.get(leader) + "): if it runs, check firewalls and its --advertise";
     }
 
     /** Returns the end of a call that only this node could answer. */

@@ -78,6 +78,7 @@ public final class GroupCalls {
                     LockSupport.parkNanos(PAUSE_NS);
                 }
             }
+            trouble += denials.aboutTheLeader();
             throw mayBeTaken
                 ? new CallException(Fate.UNKNOWN, "it is not complete, and may go on: " + trouble)
                 : new CallException(Fate.UNAVAILABLE, (changes ? "nothing was changed: " : "") + trouble);
@@ -111,8 +112,10 @@ public final class GroupCalls {
         }
 
         private void heed(HostPort node, KvReply.Failure failure) {
+            denials.answered(node);
             switch (failure.code()) {
                 case NOTLEADER -> {
+                    denials.leaderIs(failure.message());
                     trouble = node + " does not lead, and knows no leader";
                     if (!failure.message().equals("?")) {
                         leader = HostPort.parse(failure.message());

@@ -65,8 +65,10 @@ public final class MemberReads implements AutoCloseable {
         connection.send(AGE);
         connection.flush();
         final boolean switched = connection.receive(deadlineNs).equals(KvReply.Ok.OK);
+        final long leftNs = deadlineNs - System.nanoTime();
         final KvReply reply = connection.receive(deadlineNs);
-        final KvReply age = connection.receive(deadlineNs);
+        // a long reply that arrives steadily may outlast the deadline
+        final KvReply age = connection.receive(System.nanoTime() + leftNs);
         if (!(reply instanceof KvReply.Failure)) {
             ageMs = age instanceof KvReply.Int(long millis) ? millis : switched ? ReadingWords.UNKNOWN_AGE : 0;
             if (catchesUp) {

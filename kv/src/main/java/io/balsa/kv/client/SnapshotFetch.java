@@ -18,6 +18,8 @@ import io.balsa.raft.spi.RaftException;
 public final class SnapshotFetch implements AutoCloseable {
     /** A node that is there accepts a connection and sends a piece well within this. */
     private static final Duration LONGEST_PIECE = Duration.ofSeconds(30);
+    /** Writing a snapshot may take minutes, in which only probes show a connection that is dead. */
+    private static final int PROBE_SECONDS = 10;
 
     private final HostPort node;
     private final RespConnection connection;
@@ -71,6 +73,7 @@ public final class SnapshotFetch implements AutoCloseable {
     private KvReply ask(Duration patience, String... words) {
         final KvReply reply;
         try {
+            connection.startProbes(PROBE_SECONDS);
             connection.send(List.of(words).stream().map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList());
             connection.flush();
             reply = connection.receive(deadline(patience));

@@ -29,6 +29,7 @@ final class ReplyReader {
     private final InputStream in;
     private List<byte[]> values;
     private int valuesMissing;
+    private long bytesRead;
 
     ReplyReader(InputStream in) {
         this.in = in;
@@ -60,8 +61,13 @@ final class ReplyReader {
             if (length < 0) {
                 throw new EOFException("the node closed the connection");
             }
+            bytesRead += length;
             decoder.feed(read, length);
         }
+    }
+
+    long bytesRead() {
+        return bytesRead;
     }
 
     void close() {

@@ -15,6 +15,7 @@ import javax.net.ssl.SSLSocket;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Caller;
+import jdk.net.ExtendedSocketOptions;
 
 /**
  * A connection to a node as its client, in direct mode: that node answers for itself or says who leads. Not for several
@@ -23,6 +24,9 @@ import io.balsa.kv.store.Caller;
 public final class RespConnection implements AutoCloseable {
     /** What a socket's buffers take without anybody reading. */
     private static final int SENT_AT_ONCE_BYTES = 32 << 10;
+    /** Nodes of every version answer this at once, for any user, before they look at the next request. */
+    private static final byte[] RECEIPT_REQUEST = "*1\r\n$12\r\nBALSA.DIRECT\r\n".getBytes(UTF_8);
+    private static final int PROBES = 2;
 
     /** Beneath TLS, whose own close would wait for a writer that is stuck. */
     private final Socket socket = new Socket();
@@ -32,6 +36,8 @@ public final class RespConnection implements AutoCloseable {
     private final OutputStream out;
     private final byte[] serverKey;
     private boolean provedKey;
+    private boolean awaitsReceipt;
+    private long receiptByNs;
     private Caller caller = Caller.ANONYMOUS;
 
     RespConnection(HostPort address, Optional<TlsContext> tls, long deadlineNs) throws IOException {
@@ -95,6 +101,54 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
+    /** Tells whether a narrow link may take long to carry what {@link #flush} will send. */
+    public boolean hasMuchToSend() {
+        return unsent.size() > SENT_AT_ONCE_BYTES;
+    }
+
+    /**
+     * Has the node confirm that this connection works, ahead of the commands that the next {@link #flush} sends and
+     * however long they take. For a connection that has no reply outstanding. {@link #receive} passes over the receipt,
+     * and times out when it is missing at {@code byNs}.
+     */
+    public void requestReceipt(long byNs) throws IOException {
+        receiptByNs = byNs;
+        awaitsReceipt = true;
+        out.write(RECEIPT_REQUEST);
+    }
+
+    private void awaitReceipt(long deadlineNs) throws IOException {
+        if (awaitsReceipt) {
+            final KvReply receipt = next(Math.min(deadlineNs, receiptByNs));
+            if (!receipt.equals(KvReply.Ok.OK)) {
+                throw new ProtocolException("BALSA.DIRECT was answered with " + receipt);
+            }
+            awaitsReceipt = false;
+        }
+    }
+
+    /** Returns how many bytes have arrived, also of receipts and of a reply that is incomplete. */
+    public long bytesReceived() {
+        return replies.bytesRead();
+    }
+
+    /**
+     * Has the kernel probe the connection while it is silent, and break it after three intervals without an answer. The
+     * other kernel answers for a node that is merely slow.
+     */
+    public void startProbes(int intervalSeconds) throws IOException {
+        socket.setKeepAlive(true); // first, so that Linux counts the silence up to now
+        if (socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, PROBES);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, intervalSeconds);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, intervalSeconds);
+        }
+    }
+
+    public void stopProbes() throws IOException {
+        socket.setKeepAlive(false);
+    }
+
     public void flush() throws IOException {
         writer.flush();
         final byte[] bytes = unsent.toByteArray(); // writeTo() would hold a lock, and with it a carrier thread
@@ -116,6 +170,11 @@ public final class RespConnection implements AutoCloseable {
      * @throws java.net.SocketTimeoutException when the deadline passed; waiting may go on later
      */
     public KvReply receive(long deadlineNs) throws IOException {
+        awaitReceipt(deadlineNs);
+        return next(deadlineNs);
+    }
+
+    private KvReply next(long deadlineNs) throws IOException {
         socket.setSoTimeout(millisUntil(deadlineNs));
         return replies.next();
     }

@@ -30,6 +30,8 @@ final class FollowerHeaps {
     private final Connector connector;
     /** What each member said last: one that is away will come back. */
     private final Map<Integer, Long> limits = new HashMap<>();
+    private final UnreachablePeers unreachable = new UnreachablePeers(
+        "this leader may take more data than that node has heap for", Duration.ofSeconds(10));
 
     FollowerHeaps(Replica replica, GrowthGate gate, Connector connector) {
         this.replica = replica;
@@ -53,7 +55,7 @@ final class FollowerHeaps {
         boolean known = true;
         for (final RaftStatus.Peer peer : status.peers()) {
             if (peer.connected() && !peer.advertised().isEmpty()) {
-                final OptionalLong limit = limitOf(peer.advertised());
+                final OptionalLong limit = limitOf(peer.nodeId(), HostPort.parse(peer.advertised()));
                 limit.ifPresent(bytes -> limits.put(peer.nodeId(), bytes));
                 known &= limit.isPresent();
             }
@@ -62,18 +64,21 @@ final class FollowerHeaps {
         return known;
     }
 
-    private OptionalLong limitOf(String address) {
+    private OptionalLong limitOf(int peer, HostPort address) {
         final long nowNs = System.nanoTime();
-        try (RespConnection connection =
-            connector.open(HostPort.parse(address), nowNs + PATIENCE_NS, nowNs + LOGIN_NS)) {
+        try (RespConnection connection = connector.open(address, nowNs + PATIENCE_NS, nowNs + LOGIN_NS)) {
             connection.send(STATUS);
             connection.flush();
             final KvReply reply = connection.receive(System.nanoTime() + PATIENCE_NS);
+            unreachable.reached(peer, address);
             return reply instanceof KvReply.Bulk(byte[] json) && json != null
                 ? OptionalLong.of(StatusText.stateLimitIn(new String(json, StandardCharsets.UTF_8)))
                 : OptionalLong.empty();
-        } catch (IOException | JsonParseException notThere) {
+        } catch (IOException e) {
+            unreachable.failed(peer, address, e, false, System.nanoTime());
             return OptionalLong.empty(); // it is asked again
+        } catch (JsonParseException e) {
+            return OptionalLong.empty();
         }
     }
 }

@@ -35,13 +35,18 @@ final class RemoteRoute implements Route {
         false));
 
     private final Upstreams upstreams;
+    private final int leader;
     private final HostPort address;
+    private final Upstream upstream;
     private final RespConnection connection;
     private final BooleanSupplier stillLeads;
     private Caller caller = Caller.ANONYMOUS;
     private long sent;
     private long received;
     private boolean broken;
+    private boolean mayBeSlow;
+    /** Why the connection broke, in brackets; or empty. */
+    private String trouble = "";
     /** Whether nothing had come by {@link #silentUntilNs}, so that waiting up to the same moment again is idle. */
     private boolean silent;
     private long silentUntilNs;
@@ -58,15 +63,22 @@ final class RemoteRoute implements Route {
      * @param connectByNs when to give up a node that is silent, by {@link System#nanoTime}
      * @param loginByNs   when to give up one that answers
      */
-    RemoteRoute(Upstreams upstreams, HostPort address, KvStateMachine machine, BooleanSupplier stillLeads,
+    RemoteRoute(Upstreams upstreams, int leader, HostPort address, KvStateMachine machine, BooleanSupplier stillLeads,
                 long connectByNs, long loginByNs)
         throws IOException {
         this.upstreams = upstreams;
+        this.leader = leader;
         this.address = address;
         this.stillLeads = stillLeads;
         this.machine = machine;
         this.room = upstreams.replies();
-        this.connection = upstreams.borrow(address, connectByNs, loginByNs);
+        this.upstream = upstreams.borrow(leader, address, connectByNs, loginByNs);
+        this.connection = upstream.connection;
+    }
+
+    /** Notes that a late answer in this round is no sign of a dead connection. */
+    void expectDelay() {
+        mayBeSlow = true;
     }
 
     @Override
@@ -80,6 +92,7 @@ final class RemoteRoute implements Route {
         if (!hasRoomFor(command)) {
             return Unsent.OVERLOADED;
         }
+        mayBeSlow |= command.runsAtLeader();
         final List<byte[]> words = new ArrayList<>(command.arguments().size() + 6);
         words.add(DO);
         words.add(Decimal.format(client));
@@ -105,9 +118,11 @@ final class RemoteRoute implements Route {
     @Override
     public void flush() {
         try {
-            connection.flush();
+            if (sent > 0) {
+                upstream.begin(mayBeSlow, System.nanoTime());
+            }
         } catch (IOException e) {
-            broken = true; // some of it may have been sent
+            breakOff(e); // some of it may have been sent
         }
     }
 
@@ -125,13 +140,13 @@ final class RemoteRoute implements Route {
     public void close() {
         room.release(reserved);
         reserved = 0;
-        if (broken) {
+        if (broken || (sent > 0 && !upstream.isHeard())) {
             upstreams.forget(address);
         }
         if (broken || received < sent) {
             connection.close();
         } else {
-            upstreams.giveBack(address, connection);
+            upstreams.giveBack(address, upstream);
         }
     }
 
@@ -166,11 +181,28 @@ final class RemoteRoute implements Route {
                     return null;
                 }
                 broken = !stillLeads.getAsBoolean();
+                checkSilence();
             } catch (IOException e) {
-                broken = true;
+                breakOff(e);
             }
         }
         return null;
+    }
+
+    private void checkSilence() {
+        try {
+            upstream.checkSilence(System.nanoTime());
+        } catch (IOException e) {
+            breakOff(e);
+        }
+    }
+
+    private void breakOff(IOException failure) {
+        broken = true;
+        trouble = " (" + failure.getMessage() + ")";
+        if (upstream.provesDeath(System.nanoTime())) {
+            upstreams.fellSilent(leader, address, failure);
+        }
     }
 
     private static Result understood(KvReply reply) {
@@ -209,7 +241,7 @@ final class RemoteRoute implements Route {
             do { // the replies to attempts that nobody waited for come first
                 reply = receive(deadlineNs);
             } while (reply != null && received < position);
-            return reply == null ? new Result.Lost("the leader at " + address + " did not answer")
+            return reply == null ? new Result.Lost("the leader at " + address + " did not answer" + trouble)
                 : understood(isPacked ? PackedReply.unpack(reply) : reply);
         }
     }

@@ -94,18 +94,19 @@ final class ReplicationWait {
             return Optional.of(new Progress(status.term(), status.lastIndex(), status.durableIndex(),
                 status.peers().stream().map(RaftStatus.Peer::matchIndex).toList()));
         }
-        return Router.clientAddress(status).flatMap(this::progressAt);
+        return Router.clientAddress(status).flatMap(leader -> progressAt(status.leaderId(), leader));
     }
 
-    private Optional<Progress> progressAt(HostPort leader) {
+    private Optional<Progress> progressAt(int leaderId, HostPort leader) {
         final long deadlineNs = System.nanoTime() + ANSWER_NS;
         RespConnection connection = null;
         try {
-            connection = shared.node().statusLinks().borrow(leader, deadlineNs, deadlineNs);
+            final Upstream upstream = shared.node().statusLinks().borrow(leaderId, leader, deadlineNs, deadlineNs);
+            connection = upstream.connection;
             connection.send(STATUS);
             connection.flush();
             if (connection.receive(deadlineNs) instanceof KvReply.Bulk(byte[] json) && json != null) {
-                shared.node().statusLinks().giveBack(leader, connection);
+                shared.node().statusLinks().giveBack(leader, upstream);
                 return parse(JsonParser.parseString(new String(json, UTF_8)).getAsJsonObject());
             }
         } catch (IOException e) {

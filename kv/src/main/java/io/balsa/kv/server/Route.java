@@ -83,7 +83,7 @@ interface Route extends AutoCloseable {
                 };
             }
 
-            private static Refused of(KvReply.Code code, String message, boolean mayRetry) {
+            static Refused of(KvReply.Code code, String message, boolean mayRetry) {
                 return new Refused(new KvReply.Failure(code, message), mayRetry);
             }
         }

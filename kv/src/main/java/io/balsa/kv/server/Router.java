@@ -92,7 +92,7 @@ final class Router {
     }
 
     /**
-     * Returns the way to the node that serves a batch: this one, or the leader if it is known and can be reached.
+     * Returns the way to the node that serves a batch: this one, or the leader if it is known.
      *
      * @param local this connection's way to the replica beside it
      * @param anew  the last way led nowhere: look again
@@ -109,11 +109,15 @@ final class Router {
         }
         final int leader = status.leaderId();
         try {
-            return Optional.of(new RemoteRoute(upstreams, address.get(), machine,
+            final RemoteRoute remote = new RemoteRoute(upstreams, leader, address.get(), machine,
                 () -> status(STATUS_AGE_NS).leaderId() == leader,
-                Math.min(deadlineNs, System.nanoTime() + CONNECT_NS), deadlineNs));
+                Math.min(deadlineNs, System.nanoTime() + CONNECT_NS), deadlineNs);
+            if (anew) {
+                remote.expectDelay();
+            }
+            return Optional.of(remote);
         } catch (IOException e) {
-            return Optional.empty(); // not there (any more): somebody else will lead soon
+            return Optional.of(new ClosedRoute("the leader " + e.getMessage()));
         }
     }
 

@@ -11,8 +11,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
-/** Stands before a node and loses replies: what was asked is executed, and the connection cut instead of the answer. */
+/**
+ * Stands before a node and loses replies: what was asked is executed, and the connection cut instead of the answer. It
+ * can also forget its connections as a firewall does, and be a narrow link.
+ */
 public final class CuttingProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -23,6 +27,11 @@ public final class CuttingProxy implements AutoCloseable {
     public final AtomicInteger repliesToLose = new AtomicInteger();
     /** Has a permit for each reply that was lost. */
     public final Semaphore lost = new Semaphore(0);
+    /** Has a permit for each connection that was accepted. */
+    final Semaphore accepted = new Semaphore(0);
+    /** How long a byte takes, in either direction. */
+    volatile long nanosPerByte;
+    private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
 
     public CuttingProxy(int target) throws IOException {
         this(target, Long.MAX_VALUE);
@@ -38,6 +47,11 @@ public final class CuttingProxy implements AutoCloseable {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
+    /** Drops all further replies on the present connections in silence, and the requests too unless they arrive. */
+    void forget(boolean requestsArrive) {
+        open.stream().filter(socket -> !requestsArrive || socket.getPort() == target).forEach(forgotten::add);
+    }
+
     private void accept() {
         while (!server.isClosed()) {
             try {
@@ -45,26 +59,36 @@ public final class CuttingProxy implements AutoCloseable {
                 final Socket node = new Socket(InetAddress.getLoopbackAddress(), target);
                 open.add(client);
                 open.add(node);
+                accepted.release();
                 final AtomicInteger unanswered = new AtomicInteger();
-                Thread.ofVirtual().start(() -> pass(client, node, unanswered, true));
-                Thread.ofVirtual().start(() -> pass(node, client, unanswered, false));
+                final Semaphore receipts = new Semaphore(0);
+                Thread.ofVirtual().start(() -> pass(client, node, unanswered, receipts, true));
+                Thread.ofVirtual().start(() -> pass(node, client, unanswered, receipts, false));
             } catch (IOException e) {
                 // closed
             }
         }
     }
 
-    private void pass(Socket from, Socket to, AtomicInteger unanswered, boolean request) {
+    private void pass(Socket from, Socket to, AtomicInteger unanswered, Semaphore receipts, boolean request) {
         final byte[] bytes = new byte[64 << 10];
         long passed = 0;
         try (from; to) {
             final InputStream in = from.getInputStream();
             final OutputStream out = to.getOutputStream();
             for (int length = in.read(bytes); length > 0; length = in.read(bytes)) {
-                if (request && new String(bytes, 0, length, StandardCharsets.ISO_8859_1)
-                    .contains("BALSA.DO\r\n")) {
+                if (forgotten.contains(from)) {
+                    continue;
+                }
+                LockSupport.parkNanos(length * nanosPerByte);
+                final String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
+                if (request && text.contains("BALSA.DIRECT\r\n")) {
+                    receipts.release();
+                }
+                final boolean isReceipt = !request && receipts.tryAcquire() && text.equals("+OK\r\n");
+                if (request && text.contains("BALSA.DO\r\n")) {
                     unanswered.incrementAndGet();
-                } else if (!request && unanswered.getAndSet(0) > 0
+                } else if (!request && !isReceipt && unanswered.getAndSet(0) > 0
                     && repliesToLose.getAndUpdate(CuttingProxy::less) > 0) {
                     lost.release();
                     return;
