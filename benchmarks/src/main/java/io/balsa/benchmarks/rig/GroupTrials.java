@@ -16,6 +16,7 @@ final class GroupTrials implements Trials {
 
     private static final int LARGE_KEYS = 16;
     private static final int WIDTH = 16;
+    private static final Link WARM_LINK = Link.parse("regions20+0.1%");
     private static final int WARM_STATE_BYTES = HostsPlan.MOST_STATE_BYTES / 2;
 
     private final Plan plan;
@@ -34,14 +35,16 @@ final class GroupTrials implements Trials {
         small = Command.all(plan.sizes().getFirst());
     }
 
-    /** Uses two groups, because the JVM discards compiled code when it sees the first restart. */
+    /** Uses two groups, because the JVM discards compiled code when it sees the first restart, or loss. */
     @Override
     public void warmUp() throws Exception {
         for (int round = 0; round < 2; round++) {
             final boolean snapshots = round == 0 && plan.hosts().has(Trial.SNAPSHOT) && !members.compactsByRestart();
             group.renew(snapshots);
             group.write(small, WIDTH, plan.warmNs() / 2);
-            group.write(pipelined, WIDTH, plan.warmNs() / 2);
+            hosts.use(WARM_LINK);
+            group.write(pipelined, HostsPlan.outstanding(WARM_LINK), plan.warmNs());
+            hosts.bypassLink();
             group.write(small, 1, plan.warmNs() / 2);
             if (snapshots) {
                 fill(WARM_STATE_BYTES);

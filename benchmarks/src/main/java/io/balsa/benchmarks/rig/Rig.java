@@ -183,6 +183,8 @@ public final class Rig {
         if (job.layout() == Layout.HOSTS) {
             // The files of performance data are named by process ids, which isolated processes count anew.
             command.addAll(List.of("-D" + Ports.HOSTS_PROPERTY + "=true", "-XX:+PerfDisableSharedMem"));
+            // A heap's first use costs page faults, which no warm-up of a few seconds gets past.
+            command.add("-XX:+AlwaysPreTouch");
         }
         command.addAll(plan.jvmOptions());
         command.addAll(List.of("-Djava.io.tmpdir=" + scratch, "-Drig.etcd=" + System.getProperty("rig.etcd", ""),

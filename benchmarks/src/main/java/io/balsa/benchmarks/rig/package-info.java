@@ -73,7 +73,7 @@
  * --state      bytes of a snapshot                                                2 s of the link, at most 64 MB
  * --repeats    how often each figure is taken, in one group                       3
  * --seconds    for pipelined; a third for small and large, twice that for down    2
- * --warmup     seconds for each of three loads                                    4
+ * --warmup     seconds for each of two small loads, twice that for a large one    4
  *
  * rig --layout hosts --rmem-max machine,212992
  * rig --layout hosts --link narrow+1% --systems tcp,sealed --measures pipelined
