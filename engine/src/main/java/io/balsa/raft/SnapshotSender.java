@@ -70,6 +70,8 @@ final class SnapshotSender implements Rows.Table {
         private final SnapshotBlocks blocks;
         private Step step = Step.TO_ASK;
         private boolean wasAnswered;
+        /** The run of the follower that was last asked. */
+        private long boot;
         /** The follower wants this byte next: all before it is there, written or about to be. */
         private long wanted;
         private long written;
@@ -97,6 +99,10 @@ final class SnapshotSender implements Rows.Table {
             return;
         }
         final Transfer transfer = transfers[row];
+        if (transfer.boot != links.boot(row)) { // a follower drops what was sent to its former run
+            transfer.boot = links.boot(row);
+            transfer.step = Step.TO_ASK;
+        }
         final long undelivered = outbox.undeliveredBytes(row, Transport.SNAPSHOT);
         if (undelivered > 0) {
             transfer.activeNs = nowNs;

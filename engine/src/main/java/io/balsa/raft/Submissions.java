@@ -143,9 +143,12 @@ final class Submissions {
         return queue.size();
     }
 
-    /** When to offer unsent entries again. Room in the transport comes with a message, which wakes the node sooner. */
+    /** When to offer unsent entries again. A transport that delivers earlier ones wakes the node sooner. */
     long dueNs(long nowNs) {
-        return unsent.isEmpty() ? Long.MAX_VALUE : nowNs + route.roundTripNs() / 4;
+        if (unsent.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        return route.settledBytes() < route.forwardedBytes() ? nowNs + route.roundTripNs() / 4 : nowNs;
     }
 
     /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class AllocationTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int BATCH = 64;
-    private static final int WARM_UP = 3_000;
+    /** Past the thresholds of the optimising compiler, for which the JVM makes a class's strings on this thread. */
+    private static final int WARM_UP = 12_000;
     private static final int MEASURED = 1_000;
     private static final Long REPLY = 1L;
 

@@ -86,15 +86,23 @@ class LinkTrialTest {
     @Test
     void everyDrawnLinkIsFilledWithoutWaste() {
         final Long only = Long.getLong("seed");
-        (only == null ? LongStream.rangeClosed(1, Long.getLong("seeds", 6)) : LongStream.of(only)).forEach(seed -> {
-            final SplittableRandom random = new SplittableRandom(seed);
-            final SimLink link = SimLink.draw(random, 80 * MS);
-            final int bytes = 15_000 << random.nextInt(7);
-            final LinkTrial trial = new LinkTrial(seed, 3 + 2 * random.nextInt(2), link, random.nextInt(2 * MB, 8 * MB),
-                config -> config.withSnapshots(0, 2 * MB));
-            trial.writeAtLeader(2 * MB / bytes, bytes, 1 << random.nextInt(6));
-            trial.writeAtFollower(2 * MB / bytes, bytes, 1 << random.nextInt(6));
-            trial.bringBack(random.nextInt(4), bytes, random.nextDouble(0.5));
-        });
+        (only == null ? LongStream.rangeClosed(1, Long.getLong("seeds", 6)) : LongStream.of(only))
+            .forEach(LinkTrialTest::play);
+    }
+
+    @Test
+    void aRestartedFollowerIsOfferedTheSnapshotAtOnce() {
+        play(38);
+    }
+
+    private static void play(long seed) {
+        final SplittableRandom random = new SplittableRandom(seed);
+        final SimLink link = SimLink.draw(random, 80 * MS);
+        final int bytes = 15_000 << random.nextInt(7);
+        final LinkTrial trial = new LinkTrial(seed, 3 + 2 * random.nextInt(2), link, random.nextInt(2 * MB, 8 * MB),
+            config -> config.withSnapshots(0, 2 * MB));
+        trial.writeAtLeader(2 * MB / bytes, bytes, 1 << random.nextInt(6));
+        trial.writeAtFollower(2 * MB / bytes, bytes, 1 << random.nextInt(6));
+        trial.bringBack(random.nextInt(4), bytes, random.nextDouble(0.5));
     }
 }

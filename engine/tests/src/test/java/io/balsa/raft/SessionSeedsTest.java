@@ -28,6 +28,11 @@ class SessionSeedsTest {
         Seeds.playOrReplay(of(Alarms::new).withReadings(), 15);
     }
 
+    @Test
+    void aSubmissionThatAnIdleTransportRefusesIsOfferedAgainSoon() {
+        Simulation.ofRegisters().withSessions(Codec.LONG).run(500_083);
+    }
+
     /** More of the same: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=SessionSeedsTest -Dseeds=100000}. */
     @Test
     @Tag("soak")

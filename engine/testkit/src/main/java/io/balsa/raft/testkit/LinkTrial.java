@@ -228,7 +228,8 @@ public final class LinkTrial {
             require(leader.leads() && world.nodes().stream().allMatch(node -> status(node).term() == term),
                 "the load has ended term " + term);
             final long sent = world.network().bytesOverLinks() - startBytes;
-            require(sent <= MOST_BYTES * payload + CHATTER_BYTES_PER_SECOND * followers() * elapsedNs() / SECOND_NS,
+            final long chatter = CHATTER_BYTES_PER_SECOND * followers() * elapsedNs() / SECOND_NS;
+            require(sent <= MOST_BYTES * payload + chatter,
                 "Bytes: " + sent + " were sent for a payload of " + payload);
             stalledNs = 0;
         }

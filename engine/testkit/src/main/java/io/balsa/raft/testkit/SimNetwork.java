@@ -257,12 +257,14 @@ public final class SimNetwork {
         if (rule != null) {
             return sendByRule(sender, address, stream, buffer, offset, length);
         }
-        if (isLost(from, address) && random.nextDouble() < faults.notConnected()) {
+        // A transport that is delivering refuses only for a full window, and wakes its node when that opens.
+        final boolean isIdle = sender.undeliveredBytes(to, stream) == 0;
+        if (isIdle && isLost(from, address) && random.nextDouble() < faults.notConnected()) {
             return Transport.NOT_CONNECTED;
         }
         final boolean isFull =
             uplinks.isEmpty() ? inFlight[pair][stream] > windowBytes[stream] : uplinks.get(from).isFull(to, stream);
-        if (isFull || random.nextDouble() < faults.refuse()) {
+        if (isFull || (isIdle && random.nextDouble() < faults.refuse())) {
             return Transport.BACK_PRESSURED;
         }
         observer.onSend(from, to, buffer, offset, length);
