@@ -33,6 +33,11 @@ class SessionSeedsTest {
         Simulation.ofRegisters().withSessions(Codec.LONG).run(500_083);
     }
 
+    @Test
+    void aLinkThatWidensWakesItsSender() {
+        Simulation.ofRegisters().withSessions(Codec.LONG).run(601_283);
+    }
+
     /** More of the same: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=SessionSeedsTest -Dseeds=100000}. */
     @Test
     @Tag("soak")

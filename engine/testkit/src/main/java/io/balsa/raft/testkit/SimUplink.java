@@ -50,6 +50,7 @@ final class SimUplink {
 
     void setLink(SimLink other) {
         link = other;
+        wakeSender.run(); // the window may have opened
     }
 
     /** Nothing leaves for this long, and the connections survive it. */
