@@ -54,8 +54,8 @@ public final class Configurations {
 
     /** Whether some of these names this server. */
     public boolean name(int server) {
-        for (final At entry : entries) {
-            if (names(entry.configuration, server)) {
+        for (int i = 0; i < entries.size(); i++) { // an iterator would be garbage in every heartbeat interval
+            if (names(entries.get(i).configuration, server)) {
                 return true;
             }
         }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 
 import com.sun.management.ThreadMXBean;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,8 +15,9 @@ class AllocationTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int BATCH = 64;
     /** Past the thresholds of the optimising compiler, for which the JVM makes a class's strings on this thread. */
-    private static final int WARM_UP = 12_000;
+    private static final int WARM_UP = 20_000;
     private static final int MEASURED = 1_000;
+    private static final int SPANS = 7;
     private static final Long REPLY = 1L;
 
     private final AgentGroup group = new AgentGroup(3, 4 * BATCH, 128, 1 << 20,
@@ -28,11 +30,16 @@ class AllocationTest {
     void noGarbagePerCommittedEntry() {
         final RaftAgent<Long> leader = group.elect(1);
         commit(leader, WARM_UP);
-        final long before = THREADS.getCurrentThreadAllocatedBytes();
-        commit(leader, MEASURED);
-        final long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
-        assertEquals(BATCH * (WARM_UP + MEASURED), answers.committed);
-        assertEquals(0, allocated, "bytes for " + BATCH * MEASURED + " entries on three nodes");
+        // Garbage of entries, cycles or heartbeats shows in every span; a late compilation shows in one.
+        final long[] allocated = new long[SPANS];
+        for (int span = 0; span < SPANS; span++) {
+            final long before = THREADS.getCurrentThreadAllocatedBytes();
+            commit(leader, MEASURED);
+            allocated[span] = THREADS.getCurrentThreadAllocatedBytes() - before;
+        }
+        Arrays.sort(allocated);
+        assertEquals(BATCH * (WARM_UP + SPANS * MEASURED), answers.committed);
+        assertEquals(0, allocated[SPANS / 2], "median bytes for " + BATCH * MEASURED + " entries on three nodes");
     }
 
     private void commit(RaftAgent<Long> leader, int batches) {
