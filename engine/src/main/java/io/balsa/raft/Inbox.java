@@ -328,8 +328,10 @@ final class Inbox implements Transport.FrameHandler {
             entries.skipCommand();
         }
         // Heartbeats pass. An empty message that follows deferred entries would be rejected ahead of them.
-        if ((received.count() > 0 || (deferred.areWaiting() && appendEntries.prevLogIndex() > core.lastIndex()))
-            && deferred.defer(buffer, offset, end - offset, received.totalBytes())) {
+        if (deferred.onArrival(appendEntries.term(), nowNs)
+            && (received.count() > 0 || (deferred.areWaiting() && appendEntries.prevLogIndex() > core.lastIndex()))
+            && deferred.defer(buffer, offset, end - offset, appendEntries.prevLogIndex(),
+                received.count() > 0 ? 0 : DeferredAppends.EMPTY, received.totalBytes())) {
             return;
         }
         links.promises(row, appendEntries.term(), appendEntries.durableIndex());
@@ -345,7 +347,8 @@ final class Inbox implements Transport.FrameHandler {
             dropped++;
             return;
         }
-        if (deferred.defer(buffer, offset, end - offset, appendPart.commandLength())) {
+        if (deferred.onArrival(appendPart.term(), nowNs) && deferred.defer(buffer, offset, end - offset,
+            appendPart.prevLogIndex(), appendPart.partOffset(), appendPart.commandLength())) {
             return;
         }
         final boolean whole = assembly.add(envelope.from(), appendPart.term(), appendPart.prevLogIndex() + 1,

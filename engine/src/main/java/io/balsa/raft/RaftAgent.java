@@ -38,6 +38,8 @@ import org.agrona.DirectBuffer;
  * @param <R> the state machine's result
  */
 public final class RaftAgent<R> {
+    /** A follower buffers this part of the heap at most; 256 MiB give it the full room with every collector. */
+    private static final int HEAP_SHARE = 14;
     /** {@link #doWork}: the calling thread has lost the node, see {@link Baton}, and must not touch it any more. */
     static final int LOOP_IS_GONE = Applier.LOOP_IS_GONE;
 
@@ -100,12 +102,17 @@ public final class RaftAgent<R> {
      */
     public RaftAgent(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine,
                      Executor offLoop, RandomGenerator random, long nowNs) {
-        this(config, storage, transport, stateMachine, offLoop, random, nowNs, null);
+        this(config, storage, transport, stateMachine, offLoop, random, nowNs, null, Long.MAX_VALUE);
     }
 
-    /** @param applyClock read around each call of the state machine, to keep to the budget; null: no budget */
+    /**
+     * Recovers a node that runs in real time.
+     *
+     * @param applyClock read around each call of the state machine, to keep to the budget; null: no budget
+     * @param heapBytes  bounds what a follower buffers while its disk stalls
+     */
     RaftAgent(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine,
-              Executor offLoopExecutor, RandomGenerator random, long nowNs, LongSupplier applyClock) {
+              Executor offLoopExecutor, RandomGenerator random, long nowNs, LongSupplier applyClock, long heapBytes) {
         Startup.requireFit(config, storage);
         this.config = config;
         this.storage = storage;
@@ -136,8 +143,9 @@ public final class RaftAgent<R> {
         final Whereabouts whereabouts = new Whereabouts(transport, rows, config.nodeId());
         outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
             identity.storeId(), identity.voter(), config.advertise());
-        outbox.greetWith(Credentials.HAS_SNAPSHOT_ROOM);
-        deferred = new DeferredAppends(log, config.windowBytes());
+        final long bufferBytes = Math.min(heapBytes / HEAP_SHARE, SnapshotReceiver.MOST_BUFFERED);
+        outbox.greetWith(bufferBytes == SnapshotReceiver.MOST_BUFFERED ? Credentials.HAS_SNAPSHOT_ROOM : 0);
+        deferred = new DeferredAppends(this::logIsBusy, bufferBytes, config.electionTimeout().toNanos());
         attendance = new Attendance(links, transport, config.electionTimeout().toNanos());
         offLoop = new OffLoop(offLoopExecutor);
         snapshots = new Snapshots(config, log, storage.snapshots(), offLoop.new Lane(), events);
@@ -229,7 +237,7 @@ public final class RaftAgent<R> {
         work += log.pollPersisted(onPersisted);
         work += offLoop.deliver();
         lookAtTheDisk();
-        work += deferred.replay(inbox, FRAMES_PER_CYCLE);
+        work += deferred.replay(inbox, FRAMES_PER_CYCLE, cycleNowNs);
         work += transport.poll(inbox, FRAMES_PER_CYCLE);
         work += proposals.drain(PROPOSALS_PER_CYCLE);
         if (submissions != null) {
@@ -259,6 +267,10 @@ public final class RaftAgent<R> {
             return LOOP_IS_GONE;
         }
         return work + applied + reads.serve(applier.appliedIndex());
+    }
+
+    private boolean logIsBusy(int commandBytes) {
+        return log.roomFor(commandBytes) == RaftLog.Room.BUSY;
     }
 
     private long voterRows() {

@@ -96,7 +96,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         offLoop.allowCoreThreadTimeOut(true); // most of the time there is nothing to do
         votes = new OffLoopVotes(storage.votes(), transport, "balsa-" + config.nodeId() + "-vote");
         agent = new RaftAgent<>(config, new WithVotes(storage, votes), transport, stateMachine,
-            this::runOffLoop, new SplittableRandom(), nowNs(), this::nowNs);
+            this::runOffLoop, new SplittableRandom(), nowNs(), this::nowNs, Runtime.getRuntime().maxMemory());
         agent.callers().isolate();
         status = agent.status();
         metrics = agent.metrics(status);

@@ -19,7 +19,7 @@ import org.agrona.DirectBuffer;
  */
 final class SnapshotReceiver {
     /** The most unwritten bytes. They gather only when the disk stalls while a long, fast path is full. */
-    static final int MOST_BUFFERED = 32 << 20;
+    static final int MOST_BUFFERED = 16 << 20;
     /** Receivers of all versions buffer this much. */
     static final int LEAST_BUFFERED = 2 << 20;
     /** Senders of all versions go on while fewer bytes are unwritten. */
@@ -97,7 +97,7 @@ final class SnapshotReceiver {
             gapIsTold = false;
             tell();
         } else if (position > received && !gapIsTold) {
-            gapIsTold = toldReceived == received;
+            gapIsTold = toldReceived == received && toldWritten == written; // else the sender sees a mere write
             tell();
         }
     }

@@ -20,7 +20,7 @@ final class UnwrittenBytes {
 
     /** Consecutive bytes of the snapshot. */
     static final class Block {
-        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer(BLOCK);
         private int length;
 
         void writeTo(SnapshotStore.Receiving target) {

@@ -77,7 +77,8 @@ final class AgentGroup {
     private RaftAgent<Long> newAgent(int id, StateMachine<Long> stateMachine) {
         return new RaftAgent<>(change.apply(RaftConfig.of(id, members).withLimits(maxCommandBytes, windowBytes, 4 << 20,
             1024)), storages.get(id - 1), network.port(id), stateMachine, offLoop(id),
-            new SplittableRandom(id), nowNs[id - 1], () -> applyNs[id - 1] += applyTakesNs[id - 1]);
+            new SplittableRandom(id), nowNs[id - 1], () -> applyNs[id - 1] += applyTakesNs[id - 1],
+            Long.MAX_VALUE);
     }
 
     /** From now on each cycle of this node has time for one command only. */

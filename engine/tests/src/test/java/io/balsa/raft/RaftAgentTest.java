@@ -263,7 +263,8 @@ class RaftAgentTest {
                 nowNs[0] += 1_000_000_000; // slower than any budget: one entry in a cycle
                 applied[0] = index;
                 return index;
-            }, Runnable::run, new SplittableRandom(1), 0, () -> nowNs[0]);
+            }, Runnable::run, new SplittableRandom(1), 0, () -> nowNs[0],
+            Long.MAX_VALUE);
         while (alone.status().appliedIndex() == 0) {
             alone.doWork(++nowNs[0]);
         }

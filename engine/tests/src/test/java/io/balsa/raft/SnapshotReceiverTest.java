@@ -195,7 +195,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    @DisplayName("a position is repeated once for a gap, and for no write or duplicate: earlier senders would go back")
+    @DisplayName("a position is repeated for a gap, and for no write or duplicate: earlier senders would go back")
     void aPositionIsRepeatedOnlyForAGap() {
         final Snapshot snapshot = snapshotOf(20, 1);
         ask(2, 1, snapshot);
@@ -211,6 +211,7 @@ class SnapshotReceiverTest {
         for (int position = 50; position < 100; position += 10) {
             send(2, 1, snapshot, position, 10);
         }
-        assertEquals(2, said.stream().filter(line -> line.contains("wants 40")).count(), said::toString);
+        // The first repeat brings the news of a write, and only the second shows the gap.
+        assertEquals(3, said.stream().filter(line -> line.contains("wants 40")).count(), said::toString);
     }
 }
