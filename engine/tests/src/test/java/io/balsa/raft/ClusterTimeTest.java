@@ -94,7 +94,7 @@ class ClusterTimeTest {
         "4003553, a rebuilt server hears the term of a removed one",
         "4005449, learners whose logs take little at once catch up in time"})
     void aSeedThatFoundAFaultHolds(long seed, String fault) {
-        assertTrue(simulation.run(seed).committed() > 0, fault);
+        assertTrue(simulation.runWithoutLink(seed).committed() > 0, fault);
     }
 
     /** Three servers and their machines. */

@@ -39,61 +39,61 @@ class LivingClusterTest {
     @Test
     @DisplayName("a learner that lost its directory, and moved, finds the leader though it knows only two that follow")
     void aLearnerThatLostItsDirectoryAndMovedFindsTheLeader() {
-        assertTrue(simulation.run(700_247).changes() > 0);
+        assertTrue(simulation.runWithoutLink(700_247).changes() > 0);
     }
 
     @Test
     @DisplayName("a change of members that waits for room on the leader's disk goes on when there is some, not later")
     void aChangeGoesOnWhenTheDiskHasRoom() {
-        assertTrue(simulation.run(2_003_582).committed() > 0);
+        assertTrue(simulation.runWithoutLink(2_003_582).committed() > 0);
     }
 
     @Test
     @DisplayName("a removed server joins with an empty directory, and votes in a term in which its former one did")
     void aServerUnderAnOldIdVotesAsAnother() {
-        assertTrue(simulation.run(2_012_193).changes() > 0);
+        assertTrue(simulation.runWithoutLink(2_012_193).changes() > 0);
     }
 
     @Test
     @DisplayName("a newcomer that begins anew does not become a voter before the group knows its new directory")
     void aNewcomerThatBeginsAnewIsNamedBeforeItVotes() {
-        assertTrue(simulation.run(2_016_315).committed() > 0);
+        assertTrue(simulation.runWithoutLink(2_016_315).committed() > 0);
     }
 
     @Test
     @DisplayName("a learner that has moved and knows no other member is found once the operator names its address")
     void aLearnerThatKnowsNoMemberIsMovedByTheOperator() {
-        assertTrue(simulation.run(3_000_781).committed() > 0);
+        assertTrue(simulation.runWithoutLink(3_000_781).committed() > 0);
     }
 
     @Test
     @DisplayName("a server that loses its directory twice under one leader has the last one named")
     void aServerThatIsRebuiltTwiceCountsAgain() {
-        assertTrue(simulation.run(3_007_516).committed() > 0);
+        assertTrue(simulation.runWithoutLink(3_007_516).committed() > 0);
     }
 
     @Test
     @DisplayName("a log is compacted behind its own snapshot while a newer one, of another leader, has just arrived")
     void aLogIsCompactedWhileANewerSnapshotArrives() {
-        assertTrue(simulation.run(1_011_520).installed() > 0);
+        assertTrue(simulation.runWithoutLink(1_011_520).installed() > 0);
     }
 
     @Test
     @DisplayName("a leader that has removed itself is added again, and becomes the only voter")
     void aRemovedLeaderIsAddedAgain() {
-        assertTrue(simulation.run(1_055_864).changes() > 0);
+        assertTrue(simulation.runWithoutLink(1_055_864).changes() > 0);
     }
 
     @Test
     @DisplayName("a voter that lags and has moved is found by a candidate that it has never heard of")
     void aCandidateFindsAVoterThatLagsAndHasMoved() {
-        assertTrue(simulation.run(1_063_240).changes() > 0);
+        assertTrue(simulation.runWithoutLink(1_063_240).changes() > 0);
     }
 
     @Test
     @DisplayName("a leader dies in the cycle in which it commits by a configuration that its follower lacks")
     void aLeaderDiesAsItCommitsByANewConfiguration() {
-        assertTrue(simulation.run(1_163_314).committed() > 0);
+        assertTrue(simulation.runWithoutLink(1_163_314).committed() > 0);
     }
 
     @Test

@@ -35,7 +35,7 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
     private static final int[] APPEND_FRAMES = {192, 1376, 1376, 8 << 10, 64 << 10};
 
     static Plan draw(long seed, RandomGenerator random, List<Integer> groupSizes, Durability durability,
-                     int newcomers) {
+                     int newcomers, boolean mayHaveLink) {
         final int nodes = groupSizes.get(random.nextInt(groupSizes.size()));
         final long timeoutMs = 20L + random.nextInt(180);
         final long timeoutNs = timeoutMs * 1_000_000;
@@ -60,7 +60,7 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             timeoutNs * (20 + random.nextInt(60)),
             Faults.draw(random, timeoutNs).withSnapshots(Faults.Snapshots.draw(sizes)), durability,
             newcomers, timeoutNs * (1 + new SplittableRandom(Mix.in(seed, 2)).nextInt(12)),
-            links.nextInt(4) == 0 ? Optional.of(SimLink.draw(links, timeoutNs / 3)) : Optional.empty());
+            mayHaveLink && links.nextInt(4) == 0 ? Optional.of(SimLink.draw(links, timeoutNs / 3)) : Optional.empty());
     }
 
     SimWorld.Setup setup() {

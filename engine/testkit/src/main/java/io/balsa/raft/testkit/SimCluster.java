@@ -40,10 +40,14 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final Optional<SimSessions<R>> sessions;
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
+        this(simulation, seed, transcribed, true);
+    }
+
+    SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink) {
         this.simulation = simulation;
         final SplittableRandom random = new SplittableRandom(seed);
         this.plan = Plan.draw(seed, random.split(), simulation.groupSizes(), simulation.durability(),
-            simulation.newcomers());
+            simulation.newcomers(), mayHaveLink);
         this.transcript = new Transcript(transcribed);
         this.world = new SimWorld<>(plan.setup(), simulation.machine(), random, plan.faults(), transcript, this);
         this.schedule = world.schedule();

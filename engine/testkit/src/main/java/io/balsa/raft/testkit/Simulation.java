@@ -96,6 +96,14 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         }
     }
 
+    /**
+     * Runs a seed without the {@link SimLink} that it may draw, and writes no page. For a seed that found a fault in a
+     * version that drew no links.
+     */
+    public SimReport runWithoutLink(long seed) {
+        return new SimCluster<>(this, seed, false, false).run();
+    }
+
     /** Plays one seed again and tells its last events, whether it holds or not. */
     public String transcriptOf(long seed) {
         return record(seed).transcript();
