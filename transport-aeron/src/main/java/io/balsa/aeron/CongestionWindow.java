@@ -40,6 +40,7 @@ final class CongestionWindow {
     private long cutNs;
     private long inFlight;
     private long roundBeganNs;
+    private boolean queuedAllRound;
     private long lostInRound;
     private long peakOfRound;
     private long peakOfLastRound;
@@ -85,6 +86,7 @@ final class CongestionWindow {
 
     void onDelivered(int length, long sentNs, long nowNs) {
         inFlight -= length;
+        queuedAllRound &= roundTrip.hasQueue();
         if (sentNs - roundBeganNs >= 0) {
             beginRound(nowNs);
         }
@@ -93,7 +95,7 @@ final class CongestionWindow {
         }
         if (roundTrip.staysOverLimit() && peak() >= floor) {
             cut(nowNs);
-        } else if (isUsed() && !roundTrip.isOverLimit()) {
+        } else if (isUsed() && !(roundTrip.hasQueue() && roundTrip.isOverLimit())) {
             window += (roundTrip.hasQueue() ? slowStep() : fastStep()) * length / window;
         }
     }
@@ -119,8 +121,9 @@ final class CongestionWindow {
 
     private void beginRound(long nowNs) {
         if (isUsed()) {
-            step = roundTrip.hasQueue() ? Math.max(slowStep(), fastStep() / 2) : 2 * fastStep();
+            step = queuedAllRound ? Math.max(slowStep(), fastStep() / 2) : 2 * fastStep();
         }
+        queuedAllRound = true;
         roundBeganNs = nowNs;
         lostInRound = 0;
         peakOfLastRound = peakOfRound;

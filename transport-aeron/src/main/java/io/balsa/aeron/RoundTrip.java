@@ -22,6 +22,8 @@ final class RoundTrip {
     private long baseNs;
     private long quietSinceNs;
     private long quietLeastNs = Long.MAX_VALUE;
+    private long delayedSinceNs;
+    private boolean hasQueue;
     private long overLimitSinceNs;
     private boolean staysOverLimit;
 
@@ -33,6 +35,9 @@ final class RoundTrip {
     void onSample(long sampleNs, long nowNs) {
         if (!isOverLimit()) {
             overLimitSinceNs = nowNs;
+        }
+        if (!isDelayed()) {
+            delayedSinceNs = nowNs;
         }
         latestNs = Math.max(1, sampleNs);
         if (smoothedNs == 0) {
@@ -51,7 +56,9 @@ final class RoundTrip {
                 restartQuietPeriod(nowNs);
             }
         }
-        staysOverLimit = isOverLimit() && nowNs - overLimitSinceNs >= QUEUE_LIMIT_NS;
+        // A thread that pauses delays one clump of samples. A queue delays all of them.
+        hasQueue = isDelayed() && nowNs - delayedSinceNs >= baseNs / 4;
+        staysOverLimit = isOverLimit() && nowNs - overLimitSinceNs >= Math.max(QUEUE_LIMIT_NS, baseNs);
     }
 
     /** Discards the samples of the quiet period; called whenever the sender has enough in flight to build a queue. */
@@ -69,8 +76,12 @@ final class RoundTrip {
         return baseNs;
     }
 
-    /** Returns whether the last sample waited in a queue, so that the path is full. */
+    /** Returns whether the last samples waited in a queue, so that the path is full. */
     boolean hasQueue() {
+        return hasQueue;
+    }
+
+    private boolean isDelayed() {
         return latestNs - baseNs > Math.max(JITTER_NS, baseNs / 8);
     }
 
@@ -78,7 +89,7 @@ final class RoundTrip {
         return latestNs - baseNs > QUEUE_LIMIT_NS;
     }
 
-    /** Returns whether the queue has been over its limit for a while. A thread's pause delays one clump of samples. */
+    /** Returns whether the queue has been over its limit for a while. */
     boolean staysOverLimit() {
         return staysOverLimit;
     }

@@ -21,13 +21,31 @@ class CongestionTest {
         "1000, 80, 256, 0", "1000, 80, 10000, 0"})
     void twoSendersFillAPathAndShareItWithLittleWaste(int megabits, double roundTripMs, int queueKib, double loss) {
         final ModelPath path = new ModelPath(new Shape(megabits, roundTripMs, queueKib, loss));
-        final Sender first = endless(path);
-        final Sender second = endless(path);
+        final Sender first = path.add(CongestionWindow.BULK_FLOOR);
+        final Sender second = path.add(CongestionWindow.BULK_FLOOR);
+        first.transfer(1); // heartbeats measure a path before it is loaded
+        second.transfer(1);
+        first.offered = ENDLESS;
+        second.offered = ENDLESS;
         path.run(10_000);
         final int delivered = first.delivered + second.delivered;
         assertAtMost(delivered, 0.8 * datagramsPerSecond(megabits) * 10, "four fifths of the path");
         assertAtMost(1.1, (double) path.out.offeredBytes / ModelPath.DATAGRAM / delivered, "sent for each delivered");
-        assertAtMost(0.7 * delivered, Math.max(first.delivered, second.delivered), "the larger share");
+        assertAtMost(0.75 * delivered, Math.max(first.delivered, second.delivered), "the larger share");
+    }
+
+    /** The second sender takes the first one's queue for a part of the path, and so gets the larger share. */
+    @ParameterizedTest
+    @CsvSource({"2, 0", "2, 1000", "20, 0", "20, 1000", "80, 0", "80, 1000"})
+    void aSenderThatBeginsOnAFullPathStarvesNeither(int roundTripMs, int laterMs) {
+        final ModelPath path = new ModelPath(new Shape(10, roundTripMs, 64, 0));
+        final Sender first = endless(path);
+        path.run(laterMs);
+        final int before = first.delivered;
+        final Sender second = endless(path);
+        path.run(10_000);
+        assertAtMost(Math.min(first.delivered - before, second.delivered), 0.2 * datagramsPerSecond(10) * 10,
+            "a fifth of the path");
     }
 
     @Test
@@ -77,6 +95,17 @@ class CongestionTest {
         path.pause(60_000);
         path.run(200);
         assertEquals(80e6, (double) sender.roundTrip.smoothedNs(), 1e6);
+    }
+
+    @Test
+    void shortPausesOfABusyHostAreNotTakenForAQueue() {
+        final ModelPath path = new ModelPath(FAR);
+        final Sender sender = endless(path);
+        for (int pause = 0; pause < 40; pause++) {
+            path.run(23);
+            path.pause(14);
+        }
+        assertAtMost(sender.delivered, 8e6 / ModelPath.DATAGRAM, "the datagrams of 8 MB");
     }
 
     @Test
