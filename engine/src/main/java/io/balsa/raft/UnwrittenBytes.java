@@ -18,9 +18,9 @@ final class UnwrittenBytes {
     private final Deque<Block> waiting = new ArrayDeque<>();
     private final Deque<Block> spare = new ArrayDeque<>();
 
-    /** Consecutive bytes of the snapshot. */
+    /** Consecutive bytes of the snapshot. Its memory grows as they arrive, so a short message takes little. */
     static final class Block {
-        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer(BLOCK);
+        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer(0);
         private int length;
 
         void writeTo(SnapshotStore.Receiving target) {
