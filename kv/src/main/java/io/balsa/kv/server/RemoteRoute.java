@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.store.Needs;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
@@ -44,7 +45,9 @@ final class RemoteRoute implements Route {
     private long sent;
     private long received;
     private boolean broken;
-    private boolean mayBeSlow;
+    /** Whether this round may take long, or cost work or replies if it is repeated without need. */
+    private boolean needsReceipt;
+    private boolean hasLoggedCommand;
     /** Why the connection broke, in brackets; or empty. */
     private String trouble = "";
     /** Whether nothing had come by {@link #silentUntilNs}, so that waiting up to the same moment again is idle. */
@@ -78,7 +81,7 @@ final class RemoteRoute implements Route {
 
     /** Notes that a late answer in this round is no sign of a dead connection. */
     void expectDelay() {
-        mayBeSlow = true;
+        needsReceipt = true;
     }
 
     @Override
@@ -92,7 +95,9 @@ final class RemoteRoute implements Route {
         if (!hasRoomFor(command)) {
             return Unsent.OVERLOADED;
         }
-        mayBeSlow |= command.runsAtLeader();
+        // A session is sure to keep only its newest reply for a repeat.
+        needsReceipt |= hasLoggedCommand || command.runsAtLeader() || command.needs(Needs.EFFORT);
+        hasLoggedCommand = true;
         final List<byte[]> words = new ArrayList<>(command.arguments().size() + 6);
         words.add(DO);
         words.add(Decimal.format(client));
@@ -104,6 +109,8 @@ final class RemoteRoute implements Route {
 
     @Override
     public Attempt submit(Call call) {
+        needsReceipt |= call instanceof Call.Range
+            || (call instanceof Call.Point(Command command) && command.needs(Needs.EFFORT));
         return switch (call) {
             case Call.OpenSession open -> send(List.of(OPEN));
             case Call.CloseSession close -> send(List.of(CLOSE, Decimal.format(close.client())));
@@ -119,7 +126,7 @@ final class RemoteRoute implements Route {
     public void flush() {
         try {
             if (sent > 0) {
-                upstream.begin(mayBeSlow, System.nanoTime());
+                upstream.begin(needsReceipt, System.nanoTime());
             }
         } catch (IOException e) {
             breakOff(e); // some of it may have been sent

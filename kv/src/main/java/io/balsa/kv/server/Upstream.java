@@ -30,11 +30,11 @@ final class Upstream {
     }
 
     /** Sends the commands of a round. */
-    void begin(boolean mayBeSlow, long nowNs) throws IOException {
+    void begin(boolean needsReceipt, long nowNs) throws IOException {
         final boolean followsQuickly = nowNs - begunNs < SUCCESSION_NS;
         begunNs = nowNs;
         bytesBefore = connection.bytesReceived();
-        hasReceipt = mayBeSlow || !followsQuickly || connection.hasMuchToSend();
+        hasReceipt = needsReceipt || !followsQuickly || connection.hasMuchToSend();
         if (hasReceipt) {
             connection.requestReceipt(nowNs + SILENCE_NS);
         }

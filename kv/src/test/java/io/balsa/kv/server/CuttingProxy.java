@@ -29,6 +29,7 @@ public final class CuttingProxy implements AutoCloseable {
     public final Semaphore lost = new Semaphore(0);
     /** Has a permit for each connection that was accepted. */
     final Semaphore accepted = new Semaphore(0);
+    final AtomicInteger receiptsAsked = new AtomicInteger();
     /** How long a byte takes, in either direction. */
     volatile long nanosPerByte;
     private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
@@ -84,6 +85,7 @@ public final class CuttingProxy implements AutoCloseable {
                 final String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
                 if (request && text.contains("BALSA.DIRECT\r\n")) {
                     receipts.release();
+                    receiptsAsked.incrementAndGet();
                 }
                 final boolean isReceipt = !request && receipts.tryAcquire() && text.equals("+OK\r\n");
                 if (request && text.contains("BALSA.DO\r\n")) {

@@ -104,6 +104,19 @@ class FirewallsTest {
     }
 
     @Test
+    void everyRoundOfSeveralWritesAsksForAReceiptSinceARepeatCouldLoseReplies() throws IOException {
+        try (RespSocket client = nodes.client(1)) {
+            assertEquals("+OK", client.ask("SET", "k", "0"));
+            path.receiptsAsked.set(0);
+            for (long round = 0; round < 20; round++) {
+                client.add("INCR", "k").add("INCR", "k").send();
+                assertEquals(List.of(2 * round + 1, 2 * round + 2), client.read(2));
+            }
+            assertEquals(20, path.receiptsAsked.get());
+        }
+    }
+
+    @Test
     void theClientLeavesAForgottenConnectionAndWaitsForANarrowLink() {
         final byte[] key = {'k'};
         try (KvClient client = KvClient.connect(List.of(path.address()), DEADLINE)) {
