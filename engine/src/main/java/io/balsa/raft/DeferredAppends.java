@@ -85,7 +85,7 @@ final class DeferredAppends {
 
     /** Hands over the frames whose wait has ended, at most {@code limit}. Returns how many. */
     int replay(Transport.FrameHandler handler, int limit, long nowNs) {
-        if (areWaiting() && nowNs - heardNs >= electionTimeoutNs) {
+        if (areWaiting() && nowNs - heardNs >= electionTimeoutNs / 2) {
             clear(); // each would count as a sign of life, and put off the election
         }
         int done = 0;

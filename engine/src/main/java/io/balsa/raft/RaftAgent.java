@@ -93,7 +93,8 @@ public final class RaftAgent<R> {
     private Optional<String> failure = Optional.empty();
 
     /**
-     * Recovers a node from its storage. The agent owns {@code storage} and {@code transport} from here on.
+     * Recovers a node from its storage. The agent owns {@code storage} and {@code transport} from here on. While its
+     * disk stalls it buffers up to 16 MiB, whatever the size of the heap, so that runs are alike on every machine.
      *
      * @param offLoop runs tasks that wait for the disk: one writes a snapshot, one reads one, one receives one. At most
      *                three run at once, best on threads of their own. Tasks may be dropped once the agent is closed
@@ -237,7 +238,7 @@ public final class RaftAgent<R> {
         work += log.pollPersisted(onPersisted);
         work += offLoop.deliver();
         lookAtTheDisk();
-        work += deferred.replay(inbox, FRAMES_PER_CYCLE, cycleNowNs);
+        work += deferred.replay(inbox, 2 * FRAMES_PER_CYCLE, cycleNowNs); // more than arrive, so that the queue empties
         work += transport.poll(inbox, FRAMES_PER_CYCLE);
         work += proposals.drain(PROPOSALS_PER_CYCLE);
         if (submissions != null) {

@@ -51,7 +51,7 @@ class DeferredAppendsTest {
         assertEquals(List.of("7+0"), replayed(TIMEOUT_NS + 1));
         busy = true;
         arrives(1, 8, 0);
-        assertEquals(List.of(), replayed(2 * TIMEOUT_NS));
+        assertEquals(List.of(), replayed(TIMEOUT_NS / 2));
     }
 
     private void arrives(long term, long prevLogIndex, int partOffset) {
