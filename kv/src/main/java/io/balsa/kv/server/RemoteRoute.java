@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
-import io.balsa.kv.store.Needs;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
@@ -20,6 +19,7 @@ import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.KvStateMachine;
+import io.balsa.kv.store.Needs;
 import io.balsa.kv.store.PackedReply;
 
 /** To the leader in another process, over its client port. The session numbers travel along, so a retry is exact. */
