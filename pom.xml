@@ -38,6 +38,8 @@
     <!-- Balsa has no public host yet: this is the clone that it is built from. -->
     <balsa.repository>file://${maven.multiModuleProjectDirectory}</balsa.repository>
     <java.level>21</java.level>
+    <!-- the JDKs that may compile and run the tests; the profile one-jdk narrows them -->
+    <jdk.versions>[${java.level},)</jdk.versions>
     <maven.compiler.release>${java.level}</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- a fixed stamp: the same source gives the same jars, byte for byte -->
@@ -272,7 +274,7 @@
             <id>balsa-needs-a-JDK-21-or-newer-install-one-or-set-JAVA_HOME</id>
             <goals><goal>select-jdk-toolchain</goal></goals>
             <configuration>
-              <version>[${java.level},)</version>
+              <version>${jdk.versions}</version>
               <useJdk>Never</useJdk>
             </configuration>
           </execution>
@@ -537,6 +539,14 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- compiles and tests with one release: -Djdk=21; a variable such as JAVA21_HOME names a JDK in an unusual place -->
+      <id>one-jdk</id>
+      <activation><property><name>jdk</name></property></activation>
+      <properties>
+        <jdk.versions>[${jdk},${jdk}.999]</jdk.versions>
+      </properties>
+    </profile>
     <profile>
       <!-- a build for the jars alone, without Error Prone: javac ignores an unknown -XD option and its value -->
       <id>jars-only</id>
