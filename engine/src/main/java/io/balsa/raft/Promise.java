@@ -4,38 +4,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * A future for a caller who does not wait. It completes on a virtual thread, so what is chained to it may block; never
+ * A future for a caller who does not wait. It completes on the given threads, so what is chained to it may block; never
  * exceptionally; and also where no memory is left for the answer or the thread.
  */
 abstract class Promise<T> {
-    private static final Executor VIRTUAL = task -> {
-        try {
-            Thread.ofVirtual().start(task);
-        } catch (OutOfMemoryError e) {
-            task.run();
-        }
-    };
-
     private final CompletableFuture<T> future = new CompletableFuture<>();
+    private final Executor threads;
+
+    Promise(Executor threads) {
+        this.threads = threads;
+    }
 
     final CompletableFuture<T> future() {
         return future;
     }
 
     final void complete(T answer) {
-        complete(future, answer);
-    }
-
-    static <T> void complete(CompletableFuture<T> future, T answer) {
         try {
-            future.completeAsync(() -> answer, VIRTUAL);
+            future.completeAsync(() -> answer, threads);
         } catch (Error e) {
             future.complete(answer);
         }
     }
 
-    /** The same answer, or the same failure, on a virtual thread. */
-    static <T> CompletableFuture<T> of(CompletableFuture<T> onLoop) {
+    /** Returns a future with the same answer or failure, completed on {@code threads} unless that is known by now. */
+    static <T> CompletableFuture<T> of(CompletableFuture<T> onLoop, Executor threads) {
         final CompletableFuture<T> told = new CompletableFuture<>();
         final CompletableFuture<T> unused = onLoop.whenCompleteAsync((value, failure) -> {
             if (failure == null) {
@@ -43,12 +36,16 @@ abstract class Promise<T> {
             } else {
                 told.completeExceptionally(failure);
             }
-        }, VIRTUAL);
+        }, onLoop.isDone() ? Runnable::run : threads);
         return told;
     }
 
     /** Of what becomes of a command. */
     static final class OfCommit<R> extends Promise<Outcome<R>> implements Completion<R> {
+        OfCommit(Executor threads) {
+            super(threads);
+        }
+
         @Override
         public void onCommitted(long index, R reply) {
             Outcome<R> outcome = Waiter.unknown();
@@ -72,6 +69,10 @@ abstract class Promise<T> {
 
     /** Of leave to read. */
     static final class OfRead extends Promise<ReadOutcome> implements ReadCompletion {
+        OfRead(Executor threads) {
+            super(threads);
+        }
+
         @Override
         public void onReadable(long readIndex) {
             complete(new ReadOutcome.Readable(readIndex));

@@ -74,6 +74,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     private final NodeLog log;
     private final Warnings warnings;
     private final Listeners listeners;
+    private final FutureThreads futures;
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
     private volatile NodeThread loop;
     /** Given back when the node ends, which takes some memory, also where there is none left. */
@@ -109,6 +110,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         warnings = new Warnings(log, agent);
         listeners = new Listeners(name, log, InstantSource.system());
         agent.publishTo(listeners::publish);
+        futures = new FutureThreads(Thread.ofPlatform().name(name + "-future-", 1).daemon().factory());
     }
 
     /** System.nanoTime() may be negative; the core's clock may not. */
@@ -273,7 +275,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         attempt(() -> metrics = agent.metrics(status));
         ended = true;
         LockSupport.unpark(loop == first ? second : first);
-        Promise.complete(end, status.failure());
+        end.complete(status.failure());
         log.flush(LOG_NS);
     }
 
@@ -319,10 +321,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * The same without waiting. The command's bytes are copied before this returns. Never completes exceptionally;
-     * completes on a virtual thread, so what is chained to it may block.
+     * completes on a pooled platform thread, so the answer needs no free carrier of virtual threads. What is chained to
+     * it may block, which keeps that thread and delays no other answer.
      */
     public CompletableFuture<Outcome<R>> proposeAsync(byte[] command) {
-        final Promise.OfCommit<R> promise = new Promise.OfCommit<>();
+        final Promise.OfCommit<R> promise = new Promise.OfCommit<>(futures);
         final int code = offer(new UnsafeBuffer(command), 0, command.length, promise);
         if (code != ACCEPTED) {
             promise.future().complete(new Outcome.Rejected<>(reason(code), Outcome.Rejected.NO_LEADER));
@@ -362,16 +365,16 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Submits without waiting. The bytes are copied before this returns. Commands that are under way together may be
-     * applied in any order. Completes on a virtual thread, never exceptionally, and a heartbeat interval after
-     * {@code timeout} at the latest.
+     * applied in any order. Completes as {@link #proposeAsync} does, and a heartbeat interval after {@code timeout} at
+     * the latest.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(byte[] command, Duration timeout) {
-        return Promise.of(enqueue(Submission.<R>of(command, timeout)).outcome);
+        return Promise.of(enqueue(Submission.<R>of(command, timeout)).outcome, futures);
     }
 
     /** As above, for a client that may repeat the command under its id. */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, byte[] command, Duration timeout) {
-        return Promise.of(enqueue(Submission.<R>of(id, command, timeout)).outcome);
+        return Promise.of(enqueue(Submission.<R>of(id, command, timeout)).outcome, futures);
     }
 
     /**
@@ -421,14 +424,14 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return outcome == null ? new ReadOutcome.TimedOut() : outcome;
     }
 
-    /** The same without waiting; never completes exceptionally; completes on a virtual thread. */
+    /** The same without waiting; completes as {@link #proposeAsync} does. */
     public CompletableFuture<ReadOutcome> readableAsync() {
         return readableAsync(Reading.LEADER);
     }
 
     /** As {@link #awaitReadable(Reading, Duration)}, without waiting. */
     public CompletableFuture<ReadOutcome> readableAsync(Reading reading) {
-        final Promise.OfRead promise = new Promise.OfRead();
+        final Promise.OfRead promise = new Promise.OfRead(futures);
         final int code = offerRead(reading, promise);
         if (code != ACCEPTED) {
             promise.future().complete(new ReadOutcome.NotReadable(reason(code), Outcome.Rejected.NO_LEADER));
@@ -496,7 +499,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return new LookOutcome.TimedOut<>();
     }
 
-    /** The same without waiting; completes on a virtual thread, exceptionally with what the function threw. */
+    /** The same without waiting; completes on a pooled thread, exceptionally with what the function threw. */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function) {
         return lookAsync(function, Reading.LEADER);
     }
@@ -504,7 +507,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** As {@link #look(Supplier, Reading, Duration)}, without waiting. */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function,
                                                                                     Reading reading) {
-        final CompletableFuture<LookOutcome<T>> outcome = Promise.of(agent.look(function, reading));
+        final CompletableFuture<LookOutcome<T>> outcome = Promise.of(agent.look(function, reading), futures);
         idle.wake();
         return outcome;
     }
@@ -529,12 +532,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Writes the present state to a snapshot in the background; the log that it covers may then be deleted.
      *
      * @return completes with the index of the last entry that the newest snapshot covers, or exceptionally with a
-     *         {@link RaftException} that says why none was taken; on a virtual thread, so what is chained to it may
+     *         {@link RaftException} that says why none was taken; on a pooled thread, so what is chained to it may
      *         block
      */
     @SuppressWarnings("FutureReturnValueIgnored") // what is returned here completes with it
     public CompletableFuture<Long> takeSnapshot() {
-        final CompletableFuture<Long> taken = Promise.of(agent.takeSnapshot());
+        final CompletableFuture<Long> taken = Promise.of(agent.takeSnapshot(), futures);
         idle.wake();
         return taken;
     }
@@ -569,9 +572,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return Optional.empty();
     }
 
-    /** The same without waiting; never completes exceptionally; completes on a virtual thread. */
+    /** The same without waiting; completes as {@link #proposeAsync} does. */
     public CompletableFuture<ChangeOutcome> changeAsync(Change change) {
-        final CompletableFuture<ChangeOutcome> outcome = Promise.of(agent.change(change));
+        final CompletableFuture<ChangeOutcome> outcome = Promise.of(agent.change(change), futures);
         idle.wake();
         return outcome;
     }
@@ -653,10 +656,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Completes when the node has ended: with nothing after {@link #close}, with the reason after it stopped by itself.
      * A service that cannot go on without its node ends here as well, so that its supervisor restarts it.
-     * Completes on a virtual thread, never exceptionally.
+     * Completes as {@link #proposeAsync} does.
      */
     public CompletableFuture<Optional<String>> ended() {
-        return end.copy();
+        return Promise.of(end, futures);
     }
 
     /**
@@ -688,6 +691,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         }
         if (ended) {
             listeners.awaitEnd(LOG_NS);
+            futures.close(LOG_NS);
         }
     }
 

@@ -28,7 +28,7 @@
  *   callers for    Changes, HandOvers                           addresses     Whereabouts, Acquaintance
  *   reading        Questions, ReadAnswers, Freshness            time          ClusterTime, TimedProposals
  *   events         NodeEvents, Listeners                        sessions      SessionMachine, SessionTable
- *   forwarding     Submissions, LeaderRoute, ForwardedEntries
+ *   forwarding     Submissions, LeaderRoute, ForwardedEntries   futures       FutureThreads
  * </pre>
  *
  * <p>Only one thread at a time runs the loop, so its state needs no locks. {@code OffLoop} reads and writes snapshots

@@ -1,0 +1,144 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.HeldCarriers;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The futures of a node complete whatever the program's virtual threads and chained actions do. */
+@Timeout(60)
+@SuppressWarnings("try") // carriers are held, not used
+class FuturesTest {
+    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final byte[] COMMAND = {1};
+
+    @Test
+    void everyAnswerComesWithoutAFreeCarrier() throws Exception {
+        final CompletableFuture<Optional<String>> ended;
+        try (HeldCarriers held = HeldCarriers.hold()) {
+            try (RaftNode<Long> node = start(List.of(1))) {
+                ended = node.ended();
+                assertInstanceOf(SubmitOutcome.Applied.class, await(node.submitAsync(COMMAND, LONG)));
+                assertInstanceOf(ReadOutcome.Readable.class, await(node.readableAsync()));
+                assertInstanceOf(LookOutcome.Seen.class, await(node.lookAsync(() -> 7)));
+                assertInstanceOf(ChangeOutcome.class, await(node.changeAsync(new Change.Cancel())));
+                assertInstanceOf(RaftException.class, // this machine cannot freeze
+                    assertThrows(ExecutionException.class, () -> await(node.takeSnapshot())).getCause());
+            }
+            assertEquals(Optional.empty(), await(ended));
+        }
+    }
+
+    @Test
+    void refusalsAndTimeoutsComeWithoutAFreeCarrier() throws Exception {
+        try (RaftNode<Long> leaderless = start(List.of(1, 2)); HeldCarriers held = HeldCarriers.hold()) {
+            assertInstanceOf(Outcome.Rejected.class, await(leaderless.proposeAsync(COMMAND)));
+            assertInstanceOf(SubmitOutcome.Rejected.class,
+                await(leaderless.submitAsync(COMMAND, Duration.ofMillis(50))));
+        }
+    }
+
+    @Test
+    void virtualThreadsMayWaitUnderAMonitor() throws Exception {
+        try (RaftNode<Long> node = start(List.of(1))) {
+            final List<FutureTask<Long>> callers = new ArrayList<>();
+            for (int i = 0; i < 4 * Runtime.getRuntime().availableProcessors(); i++) {
+                callers.add(new FutureTask<>(() -> submitUnder(new Object(), node)));
+            }
+            callers.forEach(Thread::startVirtualThread);
+            for (final FutureTask<Long> caller : callers) {
+                assertTrue(caller.get() > 0);
+            }
+        }
+    }
+
+    private static long submitUnder(Object monitor, RaftNode<Long> node) throws Exception {
+        long last = 0;
+        synchronized (monitor) {
+            for (int i = 0; i < 20; i++) {
+                last = await(node.submitAsync(COMMAND, LONG).thenApply(SubmitOutcome::orElseThrow));
+            }
+        }
+        return last;
+    }
+
+    @Test
+    void tasksThatBlockDelayNoOtherAndLeaveNoThread() throws Exception {
+        final int tasks = 100;
+        final FutureThreads futures = new FutureThreads(Thread.ofPlatform().daemon().factory());
+        final Set<Thread> used = ConcurrentHashMap.newKeySet();
+        final Phaser together = new Phaser(tasks + 1);
+        for (int i = 0; i < tasks; i++) {
+            futures.execute(() -> {
+                used.add(Thread.currentThread());
+                together.arriveAndAwaitAdvance();
+            });
+        }
+        together.awaitAdvanceInterruptibly(together.arrive());
+        futures.close(LONG.toNanos());
+        assertEquals(tasks, used.size());
+        assertFalse(used.stream().anyMatch(Thread::isAlive));
+    }
+
+    @Test
+    void aBurstOfQuickTasksSharesThreads() throws Exception {
+        final int tasks = 100_000;
+        final FutureThreads futures = new FutureThreads(Thread.ofPlatform().daemon().factory());
+        final Set<Thread> used = ConcurrentHashMap.newKeySet();
+        final CountDownLatch done = new CountDownLatch(tasks);
+        for (int i = 0; i < tasks; i++) {
+            futures.execute(() -> {
+                used.add(Thread.currentThread());
+                done.countDown();
+            });
+        }
+        done.await();
+        futures.close(LONG.toNanos());
+        assertTrue(used.size() < tasks / 100, () -> used.size() + " threads");
+    }
+
+    @Test
+    void theCallerRunsATaskForWhichNoThreadCanBeStarted() {
+        final FutureThreads futures = new FutureThreads(task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        });
+        final List<Thread> used = new ArrayList<>();
+        futures.execute(() -> used.add(Thread.currentThread()));
+        futures.execute(() -> used.add(Thread.currentThread()));
+        assertEquals(List.of(Thread.currentThread(), Thread.currentThread()), used);
+    }
+
+    private static RaftNode<Long> start(List<Integer> members) {
+        final StateMachine<Long> machine = (index, term, command, offset, length) -> index;
+        return RaftNode.start(RaftConfig.of(1, members).withLimits(256, 1 << 16, 1 << 16, 64),
+            new MemoryStorage(1, new RingLog(1 << 14, 512)).reopenedAtLevel(Membership.NEWEST_LEVEL),
+            new Loopback(2, 1 << 12).port(1), ExactlyOnce.of(machine, Codec.LONG));
+    }
+
+    private static <T> T await(Future<T> future) throws Exception {
+        return future.get(LONG.toSeconds(), TimeUnit.SECONDS);
+    }
+}
