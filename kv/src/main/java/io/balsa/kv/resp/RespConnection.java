@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
@@ -27,6 +28,7 @@ public final class RespConnection implements AutoCloseable {
     /** Nodes of every version answer this at once, for any user, before they look at the next request. */
     private static final byte[] RECEIPT_REQUEST = "*1\r\n$12\r\nBALSA.DIRECT\r\n".getBytes(UTF_8);
     private static final int PROBES = 2;
+    private static final ThreadFactory PLATFORM = Thread.ofPlatform().daemon().name("resp-send").factory();
 
     /** Beneath TLS, whose own close would wait for a writer that is stuck. */
     private final Socket socket = new Socket();
@@ -149,7 +151,13 @@ public final class RespConnection implements AutoCloseable {
         socket.setKeepAlive(false);
     }
 
+    /** Sends the commands. A platform thread writes long ones: the caller may hold the last carrier while it waits. */
     public void flush() throws IOException {
+        flush(PLATFORM);
+    }
+
+    /** Sends the commands; a thread from {@code senders} writes long ones. */
+    public void flush(ThreadFactory senders) throws IOException {
         writer.flush();
         final byte[] bytes = unsent.toByteArray(); // writeTo() would hold a lock, and with it a carrier thread
         if (bytes.length <= SENT_AT_ONCE_BYTES) {
@@ -160,7 +168,7 @@ public final class RespConnection implements AutoCloseable {
             unsent = new ByteArrayOutputStream();
             writer = new RespWriter(unsent);
             // The other side may stop reading until we read its replies: who sends much must not wait to be done.
-            Thread.startVirtualThread(() -> sendOrClose(bytes));
+            senders.newThread(() -> sendOrClose(bytes)).start();
         }
     }
 

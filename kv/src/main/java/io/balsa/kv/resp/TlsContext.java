@@ -9,7 +9,6 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -39,9 +38,8 @@ public final class TlsContext {
 
     private final Optional<Identity> identity;
     private final Optional<Path> authorities;
-    private final ReentrantLock lock = new ReentrantLock();
-    private Texts seen;
-    private SSLContext context;
+    private volatile Texts seen;
+    private volatile SSLContext context;
     private String loggedFailure = "";
 
     /**
@@ -83,21 +81,30 @@ public final class TlsContext {
     }
 
     private SSLContext current() {
-        lock.lock();
-        try {
+        if (mayHaveChanged()) {
             reload();
-            return context;
-        } finally {
-            lock.unlock();
+        }
+        return context;
+    }
+
+    private boolean mayHaveChanged() {
+        try {
+            return !read().equals(seen);
+        } catch (IllegalArgumentException e) {
+            return true;
         }
     }
 
-    private void reload() {
+    /** Uses a monitor: the first in line for a lock may be a virtual thread that finds no carrier on JDK 21. */
+    private synchronized void reload() {
         try {
             final Texts texts = read();
             if (!texts.equals(seen)) {
-                seen = texts;
-                context = build(texts);
+                try {
+                    context = build(texts);
+                } finally {
+                    seen = texts; // last: a thread that finds it unchanged takes the context at once
+                }
                 loggedFailure = "";
                 LOG.log(System.Logger.Level.INFO, "the TLS files have changed; new connections use them");
             }

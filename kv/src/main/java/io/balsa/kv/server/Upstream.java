@@ -38,7 +38,7 @@ final class Upstream {
         if (hasReceipt) {
             connection.requestReceipt(nowNs + SILENCE_NS);
         }
-        connection.flush();
+        connection.flush(Thread.ofVirtual().factory());
     }
 
     /** Tells whether anything has arrived in this round. */
