@@ -18,7 +18,7 @@ public final class MapReduce {
     }
 
     /**
-     * Runs a job with as many tasks at a time as there are processors, and publishes its outputs.
+     * Runs a job on one platform thread for each processor, and publishes its outputs.
      *
      * @throws InvalidJobException  if the job cannot run as it is described
      * @throws JobFailedException   if a task failed as often as the job allows; nothing was published
@@ -37,9 +37,19 @@ public final class MapReduce {
      * @throws InterruptedException if the calling thread was interrupted; the job's tasks have ended
      */
     public static JobResult run(Job job, Consumer<JobStatus> watch) throws JobFailedException, InterruptedException {
+        return run(job, TaskThreads.platform(Runtime.getRuntime().availableProcessors()), watch);
+    }
+
+    /** Runs a job as {@link #run(Job)} does, on the given threads. */
+    public static JobResult run(Job job, TaskThreads threads) throws JobFailedException, InterruptedException {
+        return run(job, threads, status -> {});
+    }
+
+    /** Runs a job as {@link #run(Job, Consumer)} does, on the given threads. */
+    public static JobResult run(Job job, TaskThreads threads, Consumer<JobStatus> watch)
+        throws JobFailedException, InterruptedException {
         final JobSpec spec = job.spec();
-        final LocalRun.End end =
-            LocalRun.run(spec, new Tasks(), Runtime.getRuntime().availableProcessors(), watch);
+        final LocalRun.End end = LocalRun.run(spec, new Tasks(), threads, watch);
         final JobStatus status = end.status();
         Warnings.log(status.warnings());
         if (status.ended() != Ended.DONE) {

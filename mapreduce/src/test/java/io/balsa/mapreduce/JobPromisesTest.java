@@ -156,7 +156,8 @@ final class JobPromisesTest {
         for (final int slots : new int[] {1, 2, 7}) {
             final Path out = dir.resolve("out" + slots);
             LocalRun.run(Samples.named("inverted-index").orElseThrow().define(Map.of()).input(dir + "/texts/*")
-                .reduces(3).splitBytes(2_000L * slots).output(out).spec(), new Tasks(), slots, status -> {});
+                .reduces(3).splitBytes(2_000L * slots).output(out).spec(), new Tasks(),
+                TaskThreads.virtual(slots), status -> {});
             all.add(Texts.contents(out));
         }
         assertEquals(3, all.get(0).size());

@@ -5,6 +5,7 @@ import java.util.Locale;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
+import io.balsa.mapreduce.worker.Carriers;
 import io.balsa.node.ExitStatus;
 import io.balsa.node.ShutdownLogging;
 import io.balsa.raft.spi.RaftException;
@@ -33,6 +34,7 @@ public final class Main implements Runnable {
         System.getProperties().putIfAbsent("java.util.logging.manager", ShutdownLogging.class.getName());
         // An address may change while a process runs; the JDK would keep an old one for 30 s.
         System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "5");
+        Carriers.addSpares();
         Locale.setDefault(Locale.ROOT); // for the messages of libraries as well
         System.exit(commandLine().execute(args));
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 
 import io.balsa.mapreduce.Engine;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.worker.LocalRun;
 import io.balsa.node.ExitStatus;
@@ -73,7 +74,7 @@ final class RunCommand implements Callable<Integer> {
         final ProgressBar bar = ProgressBar.onTerminal();
         try {
             return Ending.tell(processes ? ProcessRun.run(spec, slots, job.heap(), bar)
-                : LocalRun.run(spec, new Tasks(), slots, bar).status());
+                : LocalRun.run(spec, new Tasks(), TaskThreads.virtual(slots), bar).status());
         } catch (InterruptedException e) {
             Main.say("told to stop: the job is cancelled, and what it wrote is removed");
             return ExitStatus.NEGATIVE;

@@ -33,6 +33,12 @@ public record JobStatus(long job, String name, Ended ended, String message, Phas
             workers, ageMs, etaMs, skipped, counters, warnings, end < 0 ? "" : report.substring(end + 1));
     }
 
+    /** Returns this as a job that has failed, with the report that {@link #withReport} takes. */
+    public JobStatus failed(String report) {
+        return new JobStatus(job, name, Ended.FAILED, message, map, reduce, losses, workers, ageMs, etaMs, skipped,
+            counters, warnings, trace).withReport(report);
+    }
+
     /** Returns what {@link #withReport} was given. */
     public String report() {
         return trace.isEmpty() ? message : message + "\n" + trace;

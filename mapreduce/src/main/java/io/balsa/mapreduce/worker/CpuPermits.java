@@ -1,9 +1,16 @@
 package io.balsa.mapreduce.worker;
 
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /** As many as there are processors: a task that computes holds one, a task that says that it waits holds none. */
 public final class CpuPermits {
+    /**
+     * After this long a waiter takes a free permit out of turn. The first in line may be a virtual thread without a
+     * carrier, while those behind it are pinned to all that there are.
+     */
+    private static final long TURN_MS = 500;
+
     private final Semaphore permits;
 
     public CpuPermits(int permits) {
@@ -16,11 +23,26 @@ public final class CpuPermits {
     }
 
     void acquire() throws InterruptedException {
-        permits.acquire();
+        while (!permits.tryAcquire(TURN_MS, TimeUnit.MILLISECONDS) && !permits.tryAcquire()) {
+            // all are in use
+        }
     }
 
-    void acquireUninterruptibly() {
-        permits.acquireUninterruptibly();
+    /** Acquires for a task that has waited, ahead of the line if a permit is free. Keeps the interrupt mark. */
+    void reacquire() {
+        boolean interrupted = false;
+        boolean acquired = permits.tryAcquire();
+        while (!acquired) {
+            try {
+                acquire();
+                acquired = true;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     void release() {

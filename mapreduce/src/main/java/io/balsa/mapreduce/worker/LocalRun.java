@@ -7,13 +7,16 @@ import java.util.function.Consumer;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.TaskRunner;
+import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.mapreduce.wire.Request;
 import io.balsa.raft.spi.Threads;
 
 /** One job in this process: the coordinator's rules without a log, and workers that are threads. */
@@ -35,23 +38,26 @@ public final class LocalRun {
     /**
      * Runs a job and waits for its end.
      *
-     * @param slots how many tasks run at a time; of those that compute never more than there are processors
      * @param watch told several times a second how the job is, on another thread, and at last how it ended; not called
      *              any more when this returns
      * @throws InvalidJobException  when it cannot be run as it is, one line
      * @throws InterruptedException when the calling thread was interrupted: the job is given up, its files are removed
      */
-    public static End run(JobSpec spec, TaskRunner tasks, int slots, Consumer<JobStatus> watch)
+    public static End run(JobSpec spec, TaskRunner tasks, TaskThreads threads, Consumer<JobStatus> watch)
         throws InterruptedException {
         final long id = JobId.draw();
         try (Coordinator coordinator = Coordinator.inProcess()) {
             final Ledger ledger = new Ledger(tasks, coordinator);
             final JobClient client = new JobClient(coordinator);
             client.submitInterruptibly(id, spec);
-            final Thread watcher =
-                Thread.ofPlatform().daemon().name("mr-watch").start(() -> watch(client, id, watch));
-            try (Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisMachine(), slots)) {
+            final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisMachine(), threads);
+            final Thread watcher = Thread.ofPlatform().daemon().name("mr-watch")
+                .start(() -> watch(client, id, status -> watch.accept(explained(status, worker))));
+            try (worker) {
                 worker.run();
+                if (worker.shortage().isPresent()) {
+                    coordinator.ask(new Request.Cancel(id)).join(); // refused for a job that needs no more tasks
+                }
             } catch (InterruptedException | RuntimeException e) {
                 client.cancel(id); // its files go with the coordinator
                 throw e;
@@ -59,8 +65,14 @@ public final class LocalRun {
                 LockSupport.unpark(watcher);
                 Threads.join(watcher);
             }
-            return new End(client.look(id), ledger.outputs(), ledger.skipped(), ledger.lastFailure());
+            return new End(explained(client.look(id), worker), ledger.outputs(), ledger.skipped(),
+                ledger.lastFailure());
         }
+    }
+
+    /** A job that was cancelled for lack of carriers has failed. */
+    private static JobStatus explained(JobStatus status, Worker worker) {
+        return status.ended() == Ended.CANCELLED ? worker.shortage().map(status::failed).orElse(status) : status;
     }
 
     private static void watch(JobClient client, long id, Consumer<JobStatus> watch) {

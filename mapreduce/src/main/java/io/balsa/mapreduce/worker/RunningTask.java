@@ -24,9 +24,11 @@ final class RunningTask implements TaskControl {
     private final Thread thread = Thread.currentThread();
     private volatile long progressNs = System.nanoTime();
     private volatile LongSupplier steps = () -> 0;
-    /** As last seen by the worker's renewing thread, the only one that uses it. */
+    /** As last seen by the worker's watch, the only one that uses it. */
     private long stepsSeen;
     private volatile boolean cancelled;
+    /** Whether it waits for a permit after {@link #blocking}: that time is not the task's fault. */
+    private volatile boolean queued;
     private volatile Optional<String> timedOut = Optional.empty();
 
     // Under this object's lock.
@@ -54,6 +56,15 @@ final class RunningTask implements TaskControl {
 
     JobSpec spec() {
         return spec;
+    }
+
+    Thread thread() {
+        return thread;
+    }
+
+    /** Returns the stack of its thread under a heading. */
+    String place() {
+        return "The task was here:\n" + Trace.of(thread.getStackTrace());
     }
 
     /** Whether its lease runs from the claim, whatever is said. */
@@ -91,15 +102,14 @@ final class RunningTask implements TaskControl {
             stepsSeen = now;
             progress();
         }
-        return computing && timedOut.isEmpty() && nowNs - progressNs > spec.taskTimeoutMs() * 1_000_000;
+        return computing && !queued && timedOut.isEmpty() && nowNs - progressNs > spec.taskTimeoutMs() * 1_000_000;
     }
 
     /** Ends it for lack of progress: its worker reports this as its failure. */
     void timeOut() {
         final long ms = spec.taskTimeoutMs();
         timedOut = Optional.of("no record was read or written for " + (ms % 1000 == 0 ? ms / 1000 + " s" : ms + " ms")
-            + "; call progress() in long computations, or give the job a longer task timeout\n"
-            + "The task was here:\n" + Trace.of(thread.getStackTrace()));
+            + "; call progress() in long computations, or give the job a longer task timeout\n" + place());
         cancel();
     }
 
@@ -121,7 +131,7 @@ final class RunningTask implements TaskControl {
 
     /** Gives its thread up if it has been told to end and has not; returns whether this call did so. */
     synchronized boolean abandonIfDeaf(long nowNs) {
-        if (!cancelled || !computing || abandoned || nowNs - cancelledNs < graceNs()) {
+        if (!cancelled || !computing || queued || abandoned || nowNs - cancelledNs < graceNs()) {
             return false;
         }
         abandoned = true;
@@ -165,7 +175,8 @@ final class RunningTask implements TaskControl {
         try {
             return call.call();
         } finally {
-            permits.acquireUninterruptibly(); // a task that was told to end gets its permit when it ends, not before
+            queued = true;
+            permits.reacquire(); // also for a task that was told to end: it computes until it has
             synchronized (this) {
                 holdsPermit = true;
                 if (abandoned) {
@@ -173,6 +184,7 @@ final class RunningTask implements TaskControl {
                 }
             }
             progress();
+            queued = false;
         }
     }
 }

@@ -28,7 +28,7 @@ import io.balsa.mapreduce.wire.TaskKind;
 /** Takes one task after the other, on a thread of its own. */
 final class Slot {
     /** After a task of its own has failed: where another worker is idle, that one takes it. */
-    private static final long PAUSE_AFTER_FAILURE_MS = 300;
+    static final long PAUSE_AFTER_FAILURE_MS = 300;
 
     private final Worker worker;
     private final Claimant claimant;
@@ -115,12 +115,9 @@ final class Slot {
         }
     }
 
-    /** Reports a task whose own thread does not, if that had no progress; a cancelled one is reported by nobody. */
-    void reportAbandoned(RunningTask task) throws InterruptedException {
-        final Optional<Request.Command> failure = failure(task, new IllegalStateException("it did not end"));
-        if (failure.isPresent()) {
-            report(failure.get(), task.spec());
-        }
+    /** Returns the report of an abandoned task if it made no progress; one that was cancelled has none. */
+    Optional<Request.Command> failureOfAbandoned(RunningTask task) {
+        return failure(task, new IllegalStateException("it did not end"));
     }
 
     private Optional<Request.Command> attempt(RunningTask control, Work work) throws InterruptedException {
@@ -209,12 +206,12 @@ final class Slot {
 
     private Answer ask(Request request) {
         try {
-            return worker.coordination().ask(request).join();
+            return worker.ask(request).join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof CoordinatorUnavailable unavailable) {
                 throw new CoordinatorUnavailable(unavailable.getMessage());
             }
-            throw e;
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 }

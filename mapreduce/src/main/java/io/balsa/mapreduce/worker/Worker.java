@@ -3,18 +3,22 @@ package io.balsa.mapreduce.worker;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
+import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.task.TaskRunner;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -25,12 +29,14 @@ import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
- * Asks a coordinator for tasks and runs them, some at a time, each on a thread. Another thread tells that this worker
- * lives and what it runs. What is told also reaches a new leader, so that tasks outlive the death of an old one.
+ * Asks a coordinator for tasks and runs them, some at a time, each on a thread. The watch, a platform thread, times
+ * tasks out and tells that this worker lives and what it runs. What is told also reaches a new leader, so that tasks
+ * outlive the death of an old one.
  *
  * <p>Java cannot end a thread that does not listen. A task that is told to end and does not is reported and its thread
  * abandoned. Either another thread takes its slot, or the worker ends as soon as its other tasks have, so that the
- * caller can replace the process, which ends that thread too.
+ * caller can replace the process, which ends that thread too. When abandoned virtual threads leave no spare
+ * {@link Carriers carrier}, the worker ends at once. None of these steps needs a carrier.
  */
 public final class Worker implements AutoCloseable {
     /** Some of these may be lost before a lease of ten seconds is. */
@@ -49,7 +55,8 @@ public final class Worker implements AutoCloseable {
     private final Coordination coordination;
     private final TaskRunner tasks;
     private final CpuPermits permits;
-    private final int slots;
+    private final TaskThreads threads;
+    private final Relay relay = new Relay();
     /** Whether each slot passes for a worker: where a task has failed, or is late, another slot is somewhere else. */
     private final boolean slotsAreWorkers;
     private final Map<AttemptId, RunningTask> running = new ConcurrentHashMap<>();
@@ -59,68 +66,103 @@ public final class Worker implements AutoCloseable {
     private final CountDownLatch slotsLeft;
     private final CountDownLatch ending = new CountDownLatch(1);
     private volatile Throwable failure;
+    private volatile Optional<String> shortage = Optional.empty();
 
-    /** Oldest first. The renewing thread's own. */
+    /** Oldest first. The watch's own. */
     private final Deque<CompletableFuture<Answer>> renewals = new ArrayDeque<>();
+    /** The watch's own. */
+    private final List<Vacancy> vacancies = new ArrayList<>();
+
+    /** A slot that starts at {@code dueNs}, once the report of the task that was abandoned before it is heard. */
+    private record Vacancy(int number, CompletableFuture<?> report, long dueNs) {
+    }
 
     /**
+     * Creates a worker whose tasks run on platform threads.
+     *
      * @param coordination remains the caller's to close
      * @param permits      shared by all workers of this process
      * @param slots        how many tasks to run at a time
      * @throws IllegalArgumentException for less than one slot
      */
     public Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
-        this(coordination, tasks, permits, slots, false, false);
+        this(coordination, tasks, permits, TaskThreads.platform(slots), false, false);
     }
 
-    private Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots,
+    private Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads,
                    boolean slotsAreWorkers, boolean replaceable) {
-        if (slots < 1) {
-            throw new IllegalArgumentException("a worker needs at least one slot, not " + slots);
-        }
         this.coordination = coordination;
         this.tasks = tasks;
         this.permits = permits;
-        this.slots = slots;
+        this.threads = threads;
         this.slotsAreWorkers = slotsAreWorkers;
         this.replaceable = replaceable;
-        slotsLeft = new CountDownLatch(slots);
+        slotsLeft = new CountDownLatch(threads.count());
     }
 
     /** As many workers as slots, for a job with no other worker that could try again what failed or is late. */
-    static Worker ofThreads(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
-        return new Worker(coordination, tasks, permits, slots, true, false);
+    static Worker ofThreads(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads) {
+        return new Worker(coordination, tasks, permits, threads, true, false);
     }
 
-    /** A worker that ends when it {@link #mustBeReplaced}, for a process that can be replaced by another. */
+    /** A worker on virtual threads that ends when it {@link #mustBeReplaced}, for a process that can be replaced. */
     public static Worker ofProcess(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
-        return new Worker(coordination, tasks, permits, slots, false, true);
+        return new Worker(coordination, tasks, permits, TaskThreads.virtual(slots), false, true);
     }
 
     /**
-     * Runs tasks until the service ends, or this worker must be replaced.
+     * Runs tasks until the service ends, this worker must be replaced, or there is a {@link #shortage}.
      *
      * @throws CoordinatorUnavailable when no coordinator answered for too long
      * @throws InterruptedException   when the calling thread was interrupted; tasks are told to end
      */
     public void run() throws InterruptedException {
-        final Thread renewer = Thread.ofPlatform().daemon().name("mr-worker-renew").start(this::renew);
-        IntStream.range(0, slots).forEach(slot -> start(slot, Optional.empty()));
-        try {
-            ending.await();
-        } finally {
-            end();
-            running.values().forEach(RunningTask::cancel);
-            if (!slotsLeft.await(LAST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                GuardedLogger.of(Worker.class).log(System.Logger.Level.WARNING,
-                    "a cancelled task does not end; this worker ends without it");
+        if (lacksCarriers()) { // tasks of an earlier job hold them
+            return;
+        }
+        final Thread watch = Thread.ofPlatform().daemon().name("mr-worker-watch").start(this::watch);
+        try (relay) {
+            if (threads.isVirtual()) {
+                relay.start();
             }
-            LockSupport.unpark(renewer);
+            try {
+                IntStream.range(0, threads.count()).forEach(this::start);
+                ending.await();
+            } finally {
+                end();
+                LockSupport.unpark(watch);
+                endTasks();
+            }
         }
         if (failure instanceof RuntimeException e) {
             throw e;
         } else if (failure != null) {
             throw new IllegalStateException(failure);
+        }
+    }
+
+    private void endTasks() throws InterruptedException {
+        running.values().forEach(RunningTask::cancel);
+        try {
+            if (!slotsLeft.await(LAST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                GuardedLogger.of(Worker.class).log(System.Logger.Level.WARNING,
+                    "a cancelled task does not end; this worker ends without it");
+            }
+        } finally {
+            running.values().forEach(this::countCarrier);
+        }
+    }
+
+    private boolean lacksCarriers() {
+        if (threads.isVirtual() && shortage.isEmpty()) {
+            shortage = Carriers.shortage();
+        }
+        return shortage.isPresent();
+    }
+
+    private void countCarrier(RunningTask leftBehind) {
+        if (threads.isVirtual()) {
+            Carriers.count(leftBehind);
         }
     }
 
@@ -134,26 +176,23 @@ public final class Worker implements AutoCloseable {
         return slotsAreWorkers ? new Claimant(id + slot, 0) : new Claimant(id, slot);
     }
 
-    /** @param before a task that another thread was abandoned with, to be reported first */
-    private void start(int number, Optional<RunningTask> before) {
-        final Slot slot = new Slot(this, claimant(number));
-        Thread.ofPlatform().daemon().name("mr-slot-" + number).start(() -> run(slot, before));
+    private Slot slot(int number) {
+        return new Slot(this, claimant(number));
     }
 
-    private void run(Slot slot, Optional<RunningTask> before) {
+    private void start(int number) {
+        final Thread.Builder kind = threads.isVirtual() ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
+        kind.name("mr-slot-" + number).start(() -> run(slot(number)));
+    }
+
+    private void run(Slot slot) {
         boolean own = true;
         try {
-            if (before.isPresent()) {
-                slot.reportAbandoned(before.get());
-            }
             own = slot.run();
         } catch (InterruptedException e) {
             end(); // nobody interrupts a slot outside a task but a JVM that ends
         } catch (RuntimeException | Error e) {
-            if (!isEnding()) {
-                failure = e;
-            }
-            end();
+            fail(e);
         } finally {
             if (own) {
                 slotsLeft.countDown();
@@ -164,27 +203,64 @@ public final class Worker implements AutoCloseable {
         }
     }
 
+    private void fail(Throwable cause) {
+        if (!isEnding()) {
+            failure = cause;
+        }
+        end();
+    }
+
     private void abandon(RunningTask task) {
         GuardedLogger.of(Worker.class).log(System.Logger.Level.WARNING, task.name()
             + " was told to end and did not; its thread is abandoned, and "
             + (replaceable ? "this worker is replaced when its other tasks have ended" : "another one takes its slot"));
         running.remove(task.id());
-        start(slots + abandoned.getAndIncrement(), Optional.of(task));
+        countCarrier(task);
+        final int number = threads.count() + abandoned.getAndIncrement();
+        final Optional<CompletableFuture<Answer>> report = slot(number).failureOfAbandoned(task).map(coordination::ask);
+        final long pauseNs = report.isPresent() ? TimeUnit.MILLISECONDS.toNanos(Slot.PAUSE_AFTER_FAILURE_MS) : 0;
+        vacancies.add(new Vacancy(number, report.orElseGet(() -> CompletableFuture.completedFuture(null)),
+            System.nanoTime() + pauseNs));
     }
 
-    private void renew() {
+    /** Returns whether the slot was started. */
+    private boolean fill(Vacancy vacancy, long nowNs) {
+        if (!vacancy.report.isDone() || nowNs - vacancy.dueNs < 0) {
+            return false;
+        }
+        vacancy.report.join(); // throws where no coordinator has answered
+        start(vacancy.number);
+        return true;
+    }
+
+    private void watch() {
+        try {
+            watchUntilEnd();
+        } catch (RuntimeException | Error e) { // without the watch no task would time out
+            fail(e instanceof CompletionException ? e.getCause() : e);
+        } finally {
+            vacancies.forEach(unfilled -> slotsLeft.countDown());
+            giveUpRenewals(0);
+        }
+    }
+
+    private void watchUntilEnd() {
         long renewedNs = System.nanoTime() - RENEW_NS;
         while (!isEnding()) {
             final long nowNs = System.nanoTime();
             running.values().stream().filter(task -> task.isStuck(nowNs)).forEach(RunningTask::timeOut);
             running.values().stream().filter(task -> task.abandonIfDeaf(nowNs)).forEach(this::abandon);
+            if (!lacksCarriers()) {
+                vacancies.removeIf(vacancy -> fill(vacancy, nowNs));
+            } else if (vacancies.stream().allMatch(vacancy -> vacancy.report.isDone())) {
+                end(); // only reported attempts count as failures, and so end a job that hangs in every worker
+            }
             if (nowNs - renewedNs >= RENEW_NS) {
                 renewedNs = nowNs;
                 renewLeases();
             }
             LockSupport.parkNanos(this, LOOK_NS);
         }
-        giveUpRenewals(0);
     }
 
     private void renewLeases() {
@@ -218,8 +294,11 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    Coordination coordination() {
-        return coordination;
+    /** Asks the coordinator for a slot. */
+    CompletableFuture<Answer> ask(Request request) {
+        return threads.isVirtual()
+            ? CompletableFuture.supplyAsync(() -> coordination.ask(request), relay).thenCompose(Function.identity())
+            : coordination.ask(request);
     }
 
     TaskRunner tasks() {
@@ -243,7 +322,12 @@ public final class Worker implements AutoCloseable {
 
     /** Whether a slot may ask for another task. */
     boolean takesTasks() {
-        return !isEnding() && !mustBeReplaced();
+        return !isEnding() && !mustBeReplaced() && shortage.isEmpty();
+    }
+
+    /** Returns the report of {@link Carriers#shortage} if that has ended this worker. */
+    Optional<String> shortage() {
+        return shortage;
     }
 
     /** Whether a task of this process does not end, which only the end of the process can change. */

@@ -89,6 +89,22 @@ final class RunCommandIT {
     }
 
     @Test
+    void tasksThatUseUpTheSpareCarriersFailTheirJobByName() throws Exception {
+        for (int i = 3; i < 40; i++) {
+            Files.writeString(dir.resolve("in" + i + ".txt"), "line\n");
+        }
+        try (Mr mr = Mr.run(words, "run", ScriptedJob.class.getName(), "--jar",
+            Mr.jarOf(dir.resolve("job.jar"), ScriptedJob.class).toString(), "--input", dir + "/in*.txt",
+            "--out", dir + "/out", "--workers", "40", "--task-timeout", "1s", "--max-attempts", "100",
+            "-D", "what=pins")) {
+            assertEquals(1, mr.status(), mr::err);
+            assertTrue(mr.err().lines().toList().getLast().matches("mr: job .* has failed: map \\d+ of job scripted: "
+                + ".*/in\\d+.txt: it does not end, and abandoned tasks \\((3[2-9]|40)\\) leave .*"), mr::err);
+        }
+        assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
+    }
+
+    @Test
     @Tag("processes")
     void aJobThatFailsEndsWithStatusOneAndItsLine() throws Exception {
         failsWithStatusOneAndALine("--memory=128m");

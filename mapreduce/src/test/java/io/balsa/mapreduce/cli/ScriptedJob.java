@@ -4,6 +4,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 
 import io.balsa.mapreduce.InputRecord;
 import io.balsa.mapreduce.Job;
@@ -22,6 +23,13 @@ public final class ScriptedJob implements JobDefinition {
     public Job define(Map<String, String> options) {
         return Job.named("scripted").mapper(Lines.class).combiner(LongSum.class).reducer(SumReducer.class)
             .values(LongCodec.class).maxAttempts(2);
+    }
+
+    /** Holds a carrier for good, on any JDK and without computing. Each task loads its own copy from the jar. */
+    static final class Pinned {
+        static {
+            new Semaphore(0).acquireUninterruptibly();
+        }
     }
 
     /** Its mapper. */
@@ -48,6 +56,7 @@ public final class ScriptedJob implements JobDefinition {
                         Thread.onSpinWait();
                     }
                 }
+                case "pins" -> output.blocking(Pinned::new);
                 default -> {
                     // nothing
                 }

@@ -41,6 +41,7 @@ import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
+import io.balsa.raft.spi.Threads;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,10 +92,7 @@ final class WorkerTest {
         final JobStatus end = run(processors, 600_000, processors, new Scripted() {
             @Override
             void map(MapTask task, TaskControl control) {
-                final long untilNs = System.nanoTime() + LEASE.plusMillis(500).toNanos();
-                while (System.nanoTime() - untilNs < 0) {
-                    control.progress(); // computes, and never waits: no virtual thread gets its processor
-                }
+                compute(control, LEASE.plusMillis(500));
             }
         });
         assertEquals(Ended.DONE, end.ended());
@@ -123,14 +121,7 @@ final class WorkerTest {
             @Override
             void map(MapTask task, TaskControl control) throws TaskException {
                 allAreHere.countDown();
-                try {
-                    control.blocking(() -> {
-                        allAreHere.await(); // for ever, if one of the others could not begin
-                        return null;
-                    });
-                } catch (Exception e) {
-                    throw new TaskFailed(e.toString(), e);
-                }
+                awaitBlocking(control, allAreHere); // for ever, if one of the others could not begin
             }
         });
         assertEquals(6, end.map().attempts());
@@ -187,6 +178,74 @@ final class WorkerTest {
         assertTrue(end.message().startsWith("map 0 of job play: /in/0: no record was read or written for 100 ms; "),
             end::message);
         assertTrue(end.trace().contains("WorkerTest"), end::trace);
+    }
+
+    @Test
+    void aWorkerWhoseTasksTakeEveryCarrierReportsThemAndAsksToBeReplaced() throws Exception {
+        final int processors = Runtime.getRuntime().availableProcessors();
+        final AtomicBoolean isOver = new AtomicBoolean();
+        final List<Thread> spinning = new CopyOnWriteArrayList<>();
+        final TaskRunner deaf = new Scripted() {
+            @Override
+            void map(MapTask task, TaskControl control) {
+                spinning.add(Thread.currentThread());
+                while (!isOver.get()) {
+                    Thread.onSpinWait();
+                }
+            }
+        };
+        try (Coordinator coordinator = started();
+             Worker worker = Worker.ofProcess(coordinator, deaf, CpuPermits.ofThisMachine(), processors)) {
+            submit(coordinator, processors, 300);
+            worker.run();
+            assertTrue(worker.mustBeReplaced());
+            assertTrue(spinning.get(0).isVirtual());
+            assertTrue(look(coordinator).map().failures() > 0);
+        } finally {
+            isOver.set(true);
+            spinning.forEach(Threads::join);
+        }
+    }
+
+    @Test
+    void aTaskThatWaitsForAProcessorDoesNotTimeOut() throws Exception {
+        final CountDownLatch secondComputes = new CountDownLatch(1);
+        final AtomicInteger begun = new AtomicInteger();
+        final TaskRunner tasks = new Scripted() {
+            @Override
+            void map(MapTask task, TaskControl control) throws TaskException {
+                if (begun.incrementAndGet() == 1) {
+                    awaitBlocking(control, secondComputes);
+                } else {
+                    secondComputes.countDown();
+                    compute(control, Duration.ofMillis(1_500));
+                }
+            }
+        };
+        try (Coordinator coordinator = started();
+             Worker worker = new Worker(coordinator, tasks, new CpuPermits(1), 2)) {
+            submit(coordinator, 2, 1_000);
+            worker.run();
+            assertEquals(2, look(coordinator).map().attempts());
+        }
+    }
+
+    private static void compute(TaskControl control, Duration time) {
+        final long untilNs = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() - untilNs < 0) {
+            control.progress(); // computes, and never waits: no virtual thread gets its processor
+        }
+    }
+
+    private static void awaitBlocking(TaskControl control, CountDownLatch latch) throws TaskFailed {
+        try {
+            control.blocking(() -> {
+                latch.await();
+                return null;
+            });
+        } catch (Exception e) {
+            throw new TaskFailed(e.toString(), e);
+        }
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Mapper;
 import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.Reducer;
+import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.data.input.Splits;
 import io.balsa.mapreduce.task.JobFiles;
@@ -194,7 +195,7 @@ final class TasksTest {
                 return tasks.runReduce(task, control);
             }
         };
-        final JobStatus end = LocalRun.run(job().spec(), losing, 2, status -> {}).status();
+        final JobStatus end = LocalRun.run(job().spec(), losing, TaskThreads.platform(2), status -> {}).status();
         assertEquals(1, lost.size());
         assertEquals(1, end.losses());
         assertEquals(3, end.map().attempts(), "the one map, and no other");

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.MapReduce;
+import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
@@ -58,7 +60,8 @@ final class Lab1InProcessTest {
     @Test
     void progressIsToldAndComesToItsEnd() throws Exception {
         final List<JobStatus> told = Collections.synchronizedList(new ArrayList<>());
-        final JobStatus end = LocalRun.run(spec(LabApps.earlyExit()), new Tasks(), 2, told::add).status();
+        final JobStatus end =
+            LocalRun.run(spec(LabApps.earlyExit()), new Tasks(), TaskThreads.virtual(2), told::add).status();
         assertEquals(Ended.DONE, end.ended());
         assertEquals(8, end.map().done());
         assertEquals(8, end.map().attempts());
@@ -66,13 +69,13 @@ final class Lab1InProcessTest {
         assertTrue(told.stream().anyMatch(status -> status.ended() == Ended.RUNNING && status.reduce().running() > 0),
             told::toString);
         assertEquals(Ended.DONE, told.get(told.size() - 1).ended());
-        try (var left = Files.list(dir.resolve("out"))) {
+        try (Stream<Path> left = Files.list(dir.resolve("out"))) {
             assertEquals(10, left.count(), "the outputs and nothing else");
         }
     }
 
     private List<String> run(Job job, int slots) throws InterruptedException {
-        final JobStatus end = LocalRun.run(spec(job), new Tasks(), slots, status -> { }).status();
+        final JobStatus end = LocalRun.run(spec(job), new Tasks(), TaskThreads.virtual(slots), status -> {}).status();
         assertEquals(Ended.DONE, end.ended(), end.message());
         return LabService.lines(dir.resolve("out"));
     }

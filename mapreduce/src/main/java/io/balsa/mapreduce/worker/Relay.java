@@ -1,0 +1,54 @@
+package io.balsa.mapreduce.worker;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Makes the requests of virtual threads on one platform thread. A virtual thread that waited for a lock of the
+ * coordinator could be first in line without a carrier, and the watch would wait behind it.
+ */
+final class Relay implements Executor, AutoCloseable {
+    private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
+    private final Thread thread = Thread.ofPlatform().daemon().name("mr-worker-relay").unstarted(this::run);
+    private volatile boolean closed;
+
+    void start() {
+        thread.start();
+    }
+
+    /** Runs a call that catches what it throws, as those of {@link CompletableFuture} do; after close, right here. */
+    @Override
+    public void execute(Runnable call) {
+        calls.add(call);
+        if (closed) {
+            runCalls();
+        } else {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void run() {
+        while (!closed) {
+            runCalls();
+            if (!closed) { // a call that parked may have used up the wake-up of close()
+                LockSupport.park(this);
+            }
+        }
+        runCalls();
+    }
+
+    private void runCalls() {
+        for (Runnable call = calls.poll(); call != null; call = calls.poll()) {
+            call.run();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+}
