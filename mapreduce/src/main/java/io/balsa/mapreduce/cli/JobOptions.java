@@ -114,6 +114,15 @@ final class JobOptions {
         return spec;
     }
 
+    /** Warns where so many tasks in one process may not fit into its heap. A job with fewer tasks still runs. */
+    void warnOfHeap(int slots) {
+        final long needed = slots * JobSpec.MIN_TASK_MEMORY;
+        if (needed > memory) {
+            Main.say("warning: " + slots + " tasks at a time may run out of memory; give --memory " + (needed >> 20)
+                + "m or more");
+        }
+    }
+
     /** Refuses what only this program's own engine does, by its name. */
     void refuseForOtherEngines() {
         refuse("--lab", lab);

@@ -62,6 +62,7 @@ final class RunCommand implements Callable<Integer> {
         }
         final int slots = workers == null ? Runtime.getRuntime().availableProcessors() : workers;
         final JobSpec spec = job.spec(processes ? 1 : slots);
+        job.warnOfHeap(processes ? 1 : slots);
         final UntilSignal untilSignal = new UntilSignal();
         try {
             return run(spec, slots);

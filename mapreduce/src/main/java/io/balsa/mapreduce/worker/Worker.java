@@ -15,7 +15,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import io.balsa.mapreduce.TaskThreads;
@@ -297,7 +296,7 @@ public final class Worker implements AutoCloseable {
     /** Asks the coordinator for a slot. */
     CompletableFuture<Answer> ask(Request request) {
         return threads.isVirtual()
-            ? CompletableFuture.supplyAsync(() -> coordination.ask(request), relay).thenCompose(Function.identity())
+            ? CompletableFuture.completedFuture(request).thenComposeAsync(coordination::ask, relay)
             : coordination.ask(request);
     }
 

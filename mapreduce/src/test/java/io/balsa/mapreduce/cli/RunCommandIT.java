@@ -130,6 +130,15 @@ final class RunCommandIT {
     }
 
     @Test
+    void moreWorkersThanTheHeapMayHoldAreWarnedOf() throws Exception {
+        try (Mr mr = Mr.run(words, "run", "wc", "--input", dir + "/in*.txt", "--out", dir + "/out", "--workers",
+            "300")) {
+            assertEquals(0, mr.status(), mr::err);
+            assertTrue(mr.err().startsWith("mr: warning: 300 tasks at a time may run out of memory; "), mr::err);
+        }
+    }
+
+    @Test
     void whatCannotBeRunAsItIsEndsWithStatusTwoAndOneLine() throws Exception {
         try (Mr mr = Mr.run(words, "run", "nonsense", "--input", dir + "/in*.txt", "--out", dir + "/out")) {
             assertEquals(2, mr.status(), mr::err);
