@@ -2,9 +2,9 @@ package io.balsa.raft;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.balsa.raft.spi.RaftException;
 
@@ -12,7 +12,8 @@ import io.balsa.raft.spi.RaftException;
 final class SnapshotRequests {
     private static final int MOST = 1024;
 
-    private final BlockingQueue<CompletableFuture<Long>> arrived = new LinkedBlockingQueue<>(MOST);
+    /** Has no lock, for which the loop could queue behind a virtual thread without a carrier. */
+    private final Queue<CompletableFuture<Long>> arrived = new ConcurrentLinkedQueue<>();
     private final List<CompletableFuture<Long>> served = new ArrayList<>();
     private volatile boolean unseen;
     private volatile boolean stopped;
@@ -20,10 +21,11 @@ final class SnapshotRequests {
     /** Asks for a snapshot of what is applied by now. Any thread; completed on the loop, or here when refused. */
     CompletableFuture<Long> ask() {
         final CompletableFuture<Long> future = new CompletableFuture<>();
-        if (!arrived.offer(future)) {
+        if (arrived.size() >= MOST) {
             refuse(future, MOST + " wait for one already");
             return future;
         }
+        arrived.add(future);
         unseen = true;
         if (stopped) { // looked at after it was added: whoever stops later finds it
             refuseArrived();
@@ -44,7 +46,9 @@ final class SnapshotRequests {
 
     /** The state is frozen: what becomes of it answers all who asked until now. */
     void serve() {
-        arrived.drainTo(served);
+        for (CompletableFuture<Long> next = arrived.poll(); next != null; next = arrived.poll()) {
+            served.add(next);
+        }
     }
 
     void answer(long index) {
