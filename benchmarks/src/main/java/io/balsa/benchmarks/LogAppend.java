@@ -26,6 +26,10 @@ public class LogAppend {
     @Param({"64", "1024"})
     public int bytes;
 
+    /** How entries reach the file. */
+    @Param({"MAPPED", "CALLS"})
+    public MmapConfig.Writer writer;
+
     private Scratch scratch;
     private Storage storage;
     private RaftLog log;
@@ -36,7 +40,11 @@ public class LogAppend {
     public void open() {
         scratch = new Scratch();
         MmapStorage.format(scratch.resolve("node"), new Storage.Identity(1, 0, 1, true));
-        storage = MmapStorage.open(scratch.resolve("node"), MmapConfig.defaults());
+        final MmapStorage opened = MmapStorage.open(scratch.resolve("node"), MmapConfig.defaults().withWriter(writer));
+        if (opened.writerChoice().writer() != writer) {
+            System.out.println("the writer CALLS is measured instead, because " + opened.writerChoice().reason());
+        }
+        storage = opened;
         log = storage.log();
         command = new UnsafeBuffer(new byte[bytes]);
     }

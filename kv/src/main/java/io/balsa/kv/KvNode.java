@@ -213,14 +213,21 @@ public final class KvNode implements AutoCloseable {
      * @param keepLog       see {@link RaftConfig#keepLogBytes()}
      * @param logSegment    bytes of one file of the log, allocated ahead: 16 MiB to 1 GiB, a power of two
      * @param stallTimeout  see {@link RaftConfig#diskStallTimeout()}
+     * @param logWriter     how entries reach the files of the log
      */
-    public record DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout) {
+    public record DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout,
+                          MmapConfig.Writer logWriter) {
         /** An entry is at most an eighth of a segment. */
         private static final int SMALLEST_SEGMENT = 16 << 20;
 
         public DiskUse {
             Options.require(logSegment >= SMALLEST_SEGMENT,
                 "logSegment: at least " + SMALLEST_SEGMENT + " bytes, not " + logSegment);
+        }
+
+        /** With the default writer. */
+        public DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout) {
+            this(snapshotEvery, keepLog, logSegment, stallTimeout, MmapConfig.defaults().writer());
         }
 
         static DiskUse of(RaftConfig raft) {

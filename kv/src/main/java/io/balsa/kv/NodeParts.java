@@ -52,7 +52,8 @@ final class NodeParts {
             .bootstrap(options.bootstrap())
             .joining(options.joining())
             .rebuild(options.rebuild())
-            .log(new MmapConfig(options.disk().logSegment(), MmapConfig.defaults().tailBytes()))
+            .log(new MmapConfig(options.disk().logSegment(), MmapConfig.defaults().tailBytes())
+                .withWriter(options.disk().logWriter()))
             .raft(raft -> raft
                 .electionTimeout(options.electionTimeout())
                 .heartbeatInterval(options.heartbeatInterval())

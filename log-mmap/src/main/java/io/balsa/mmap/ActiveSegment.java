@@ -1,85 +1,32 @@
 package io.balsa.mmap;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-
-import io.balsa.mmap.disk.Disk;
 
 /**
- * The segment that is being written, as the log thread does it: by calls, whose bytes the mappings of the file show at
- * once.
- *
- * <p>A page that is written through a mapping costs a fault when it is written to again after a force, and each force
- * of it an interrupt of all processors that run this process, while a page written by a call costs neither.
+ * Brings framed records into the segment in use and forces them, in one of the ways of {@link MmapConfig.Writer}. Both
+ * put the same bytes at the same places. Belongs to the log thread.
  */
-final class ActiveSegment implements AutoCloseable {
-    private final Disk disk;
-    private final ZeroedAhead zeros;
-    private FileChannel channel;
-    /** What is written here is durable when the call returns; null where a write may have to be done again. */
-    private FileChannel forced;
-    private boolean written;
+interface ActiveSegment extends Closeable {
+    /** How many bytes are written at once, as a rule. */
+    int STEP_BYTES = 256 << 10;
 
-    ActiveSegment(Disk disk, ZeroedAhead zeros) {
-        this.disk = disk;
-        this.zeros = zeros;
-    }
+    /** Returns how many bytes the caller is to gather for one write. Only a longer record may come in parts. */
+    int stepBytes();
 
-    /** Goes over to another segment, of which everything is forced, the library's header and the file's size too. */
-    void begin(Path file, int end) throws IOException {
-        close();
-        channel = disk.open(file, StandardOpenOption.WRITE);
-        if (disk.writesInPlace(file.getParent())) {
-            forced = disk.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
-        }
-        disk.force(channel, true);
-        zeros.begin(file, end);
-    }
-
-    /** To be called before the library closes the segment. */
-    void leave() {
-        zeros.leave();
-    }
+    /**
+     * Goes over to another segment and forces all of it, the library's header and the file's size too.
+     *
+     * @param payload where its first record lies
+     * @param end     where that record ends
+     */
+    void begin(Path file, int payload, int end) throws IOException;
 
     /** Writes bytes to a place in the file; they are durable after the next {@link #writeAndForce}. */
-    void write(ByteBuffer bytes, int position) throws IOException {
-        zeros.reach(position + bytes.remaining());
-        int at = position;
-        while (bytes.hasRemaining()) {
-            at += disk.write(channel, bytes, at);
-            written = true;
-        }
-    }
+    void write(ByteBuffer bytes, int position) throws IOException;
 
     /** Writes bytes to a place in the file, and makes them durable and all that was written before. */
-    void writeAndForce(ByteBuffer bytes, int position) throws IOException {
-        if (written || forced == null) {
-            write(bytes, position);
-            if (written) {
-                disk.force(channel, false);
-                written = false;
-            }
-            return;
-        }
-        zeros.reach(position + bytes.remaining());
-        int at = position;
-        while (bytes.hasRemaining()) {
-            at += disk.writeForced(forced, bytes, at);
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (channel != null) {
-            channel.close();
-            channel = null;
-        }
-        if (forced != null) {
-            forced.close();
-            forced = null;
-        }
-    }
+    void writeAndForce(ByteBuffer bytes, int position) throws IOException;
 }

@@ -27,8 +27,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * of its own: the library never meets a file of a former run, which it might repair, rename or go on writing to.
  *
  * <p>A cycle is a segment: the queue's clock is our segment number. The block size is the segment size, so a segment
- * is one mapping. The queue never syncs; {@link LogWriter} forces the file itself, because the library's own sync is
- * asynchronous, skips pages and swallows errors.
+ * is one mapping. The queue never syncs; {@link ActiveSegment} forces the file itself, because the library's own sync
+ * is asynchronous, skips pages and swallows errors.
+ *
+ * <p>The library's system properties are the embedder's: none is set here, and the builder overrides those that would
+ * change this queue's files.
  *
  * <p>All methods belong to one thread at a time.
  */
@@ -39,7 +42,8 @@ final class Journal implements AutoCloseable {
     private static final int O_RDWR = 2;
     // FALLOC_FL_PUNCH_HOLE and FALLOC_FL_KEEP_SIZE
     private static final int PUNCH_HOLE = 3;
-    private static final long PAGE = 4096;
+    private static final int MADV_POPULATE_WRITE = 23;
+    private static final long PAGE = SegmentSpace.PAGE;
     private static final long TABLE_BYTES = 128 << 10;
 
     private final UnsafeBuffer words = new UnsafeBuffer(0, 0);
@@ -49,6 +53,8 @@ final class Journal implements AutoCloseable {
     private final ExcerptAppender appender;
     private final int segmentBytes;
     private int segment;
+    /** The address of the current segment's first byte. */
+    private long mapping;
 
     /**
      * Opens the queue; {@code firstSegment} is created by the first write. The library maps a table of its own as well,
@@ -62,6 +68,8 @@ final class Journal implements AutoCloseable {
         this.segmentBytes = segmentBytes;
         this.queue = SingleChronicleQueueBuilder.binary(runDirectory.toFile())
             .rollCycle(CYCLE)
+            .epoch(0)
+            .checkInterrupts(false)
             .timeProvider(() -> segment * CYCLE_MILLIS)
             .blockSize(segmentBytes)
             .syncMode(SyncMode.NONE)
@@ -72,20 +80,16 @@ final class Journal implements AutoCloseable {
         appender.singleThreadedCheckDisabled(true);
     }
 
-    /** Keeps the library from advertising and from watching the disk. Read once, when its first class loads. */
-    static void quieten() {
-        System.setProperty("chronicle.analytics.disable", "true");
-        System.setProperty("chronicle.announcer.disable", "true");
-        System.setProperty("chronicle.disk.monitor.disable", "true");
-        System.setProperty("chronicle.table.store.timeoutMS", "2000");
+    /** Whether segments get their space ahead. Without its native part the library allocates nothing. */
+    static boolean canAllocate() {
+        return !PosixAPI.posix().getClass().getSimpleName().startsWith("NoOp");
     }
 
     static void preallocate(Path file, long bytes) throws IOException {
         final PosixAPI posix = PosixAPI.posix();
         Files.deleteIfExists(file);
         OwnerOnly.createFile(file);
-        // Without its native part the library allocates nothing and reports success.
-        if (posix.getClass().getSimpleName().startsWith("NoOp")) {
+        if (!canAllocate()) {
             reserveByFreeSpace(file, bytes);
             return;
         }
@@ -110,7 +114,7 @@ final class Journal implements AutoCloseable {
         final PosixAPI posix = PosixAPI.posix();
         final long start = BitUtil.align(from, PAGE);
         final long length = to / PAGE * PAGE - start;
-        if (length <= 0 || posix.getClass().getSimpleName().startsWith("NoOp")) {
+        if (length <= 0 || !canAllocate()) {
             return;
         }
         final int descriptor = posix.open(file.toString(), O_RDWR, 0);
@@ -139,20 +143,19 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * Begins the current segment with a record, which the library writes. All others are put behind it without the
-     * library's doing; it passes over them as over another appender's.
+     * Begins the current segment with a record. Others follow by {@link #append}, or are all put behind it without the
+     * library's doing; it passes over those as over another appender's.
      *
      * @return where in the segment's file the record lies
      */
     int begin(UnsafeBuffer record, int length) throws IOException {
         disk.requireRoom();
-        final long mapping;
         final int start;
         try (DocumentContext document = appender.writingDocument()) {
             final Bytes<?> bytes = document.wire().bytes();
             start = (int) bytes.writePosition();
             mapping = bytes.addressForWrite(start) - start;
-            adviseSmallPages(mapping);
+            adviseSmallPages();
             words.wrap(mapping, segmentBytes);
             words.putBytes(start, record, 0, length);
             bytes.writeSkip(length);
@@ -166,17 +169,55 @@ final class Journal implements AutoCloseable {
     }
 
     /**
+     * Appends a record as one document. After a failure the document stays open, since closing it or rolling it back
+     * writes to its place; the journal can only be closed then.
+     *
+     * @param payload where in the segment's file the record has to lie
+     */
+    void append(UnsafeBuffer source, int offset, int length, int payload) throws IOException {
+        final DocumentContext document = appender.writingDocument();
+        final Bytes<?> bytes = document.wire().bytes();
+        if (bytes.writePosition() != payload) {
+            throw new IOException("Chronicle Queue finds the end of the records at " + bytes.writePosition()
+                + " instead of " + payload);
+        }
+        mapping = bytes.addressForWrite(payload) - payload;
+        words.wrap(mapping, segmentBytes);
+        words.putBytes(payload, source, offset, length);
+        bytes.writeSkip(length);
+        document.close();
+    }
+
+    /** Makes the pages of a range writable with one call, in place of a fault for each. Best effort. */
+    void mapPages(int from, int to) {
+        advise(from, to, MADV_POPULATE_WRITE);
+    }
+
+    /**
+     * Takes the pages of a range out of the mapping, which keeps what was stored. A force would protect each by itself,
+     * and interrupt the other processors each time. Best effort.
+     */
+    void unmapPages(int from, int to) {
+        advise(from, to, MAdviseFlag.MADV_DONTNEED.value());
+    }
+
+    private void advise(int from, int to, int advice) {
+        final long start = from / PAGE * PAGE;
+        PosixAPI.posix().madvise(mapping + start, to - start, advice);
+    }
+
+    /**
      * Read-ahead would fill the page cache with large folios, and a force writes each folio it finds dirty as a whole:
      * hundreds of kilobytes for one small record. Without read-ahead a page is brought in alone. Best effort: what is
      * durable does not depend on it.
      */
-    private void adviseSmallPages(long mapping) {
-        PosixAPI.posix().madvise(mapping, segmentBytes, MAdviseFlag.MADV_RANDOM);
+    private void adviseSmallPages() {
+        advise(0, segmentBytes, MAdviseFlag.MADV_RANDOM.value());
     }
 
     /**
      * The next write goes to a new segment. With it the library marks the end of this one, which it would look for from
-     * the last record on that it wrote itself, the first, for up to 160 ms.
+     * the last record on that it wrote itself: behind {@link SegmentByCalls} the first, for up to 160 ms.
      *
      * @param end where the next record would belong
      */

@@ -38,6 +38,7 @@ final class LogWriter implements Runnable {
     private final IndexMap indexMap;
     private final SegmentTable segments;
     private final Disk disk;
+    private final ZeroedAhead zeros;
     private final ActiveSegment active;
     private final RecordBatch batch;
     private final LogLength length;
@@ -74,7 +75,11 @@ final class LogWriter implements Runnable {
         this.indexMap = recovered.indexMap();
         this.segments = recovered.segments();
         this.disk = disk;
-        this.active = new ActiveSegment(disk, zeros);
+        this.zeros = zeros;
+        this.active = switch (config.writer()) {
+            case MAPPED -> new SegmentByMapping(journal, disk, zeros, segmentBytes, maxRecordLength);
+            case CALLS -> new SegmentByCalls(disk, zeros);
+        };
         this.batch = new RecordBatch(journal, active);
         this.length = length;
         this.directories = directories;
@@ -118,13 +123,21 @@ final class LogWriter implements Runnable {
                 close();
             }
         } catch (IOException | RuntimeException | Error e) {
-            // An InternalError is a page that could not be written (SIGBUS). Nothing is tried again: after a failed
-            // force the kernel may have dropped the pages, and the next force would succeed without them.
-            progress.poison(journal.namedFile() + ": write or force failed: " + e
-                + "; nothing since counts as durable, stop this node and check the disk", e);
+            fail(e);
         } finally {
             release();
         }
+    }
+
+    /**
+     * Ends the log. Nothing is tried again: after a failed force the kernel may have dropped the pages, and the next
+     * force would succeed without them.
+     *
+     * @param cause an {@link InternalError} is a mapped page that could not be read or written (SIGBUS)
+     */
+    void fail(Throwable cause) {
+        progress.poison(journal.namedFile() + ": write or force failed: " + cause
+            + "; nothing since counts as durable, stop this node and check the disk", cause);
     }
 
     private void writeUntilClosed() throws IOException {
@@ -214,7 +227,7 @@ final class LogWriter implements Runnable {
             }
         }
         segments.complete(journal.segment(), SegmentSpace.fileEnd(batch.position()));
-        active.leave();
+        zeros.leave();
         journal.roll(SegmentSpace.fileEnd(batch.position()));
         beginSegment();
     }
@@ -228,7 +241,8 @@ final class LogWriter implements Runnable {
         final int payload = batch.begin(ownRecord, length);
         segments.begin(journal.segment(), journal.file());
         preparer.want(journal.segment() + 1);
-        active.begin(journal.file(), batch.position());
+        active.begin(journal.file(), payload, batch.position());
+        zeros.begin(journal.file(), batch.position());
         directories.force(runDirectory);
         indexMap.provideChunk();
         allIsDurable();
@@ -265,14 +279,14 @@ final class LogWriter implements Runnable {
 
     /** Lets go of the files, also when the log failed. */
     void release() {
-        active.leave();
+        zeros.leave();
         try {
             try {
                 journal.close();
             } finally {
                 active.close();
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | InternalError e) {
             progress.poison(runDirectory + ": could not be closed: " + e, e);
         }
     }

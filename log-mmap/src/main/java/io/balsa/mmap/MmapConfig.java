@@ -6,23 +6,41 @@ import io.balsa.raft.spi.RaftLog;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The sizes of one node's log, and the pace of its snapshots.
+ * The sizes and the writer of one node's log, and the pace of its snapshots.
  *
  * @param segmentBytes one file of the log, allocated ahead: 256 KiB to 1 GiB, a power of two. An entry is at most an
  *                     eighth of it
  * @param tailBytes    memory for entries not yet durable and for the newest durable ones: 256 KiB to 1 GiB, a power of
  *                     two. An entry is at most an eighth of it
  * @param snapshotPace how fast snapshots are written beside the log
+ * @param writer       how entries reach the files
  */
 @NullMarked
-public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace) {
+public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace, Writer writer) {
     private static final int SMALLEST = 256 << 10;
     private static final int LARGEST = 1 << 30;
+
+    /** How entries reach the files. Both ways write one format, so a node may switch at any start. */
+    public enum Writer {
+        /**
+         * Chronicle Queue's appender stores them into its mapping, and one {@code msync} forces a batch. Applies on
+         * ext4, XFS and tmpfs; elsewhere a mapped page may find no space, and the log takes {@link #CALLS}.
+         */
+        MAPPED,
+        /** One system call writes and forces a batch, in Chronicle Queue's framing. */
+        CALLS
+    }
 
     public MmapConfig {
         requireSize("segmentBytes", segmentBytes);
         requireSize("tailBytes", tailBytes);
         Objects.requireNonNull(snapshotPace, "snapshotPace");
+        Objects.requireNonNull(writer, "writer");
+    }
+
+    /** With the writer {@link Writer#MAPPED}. */
+    public MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace) {
+        this(segmentBytes, tailBytes, snapshotPace, Writer.MAPPED);
     }
 
     /** Of these sizes, with snapshots at the default pace. */
@@ -33,6 +51,11 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
     /** Segments of 64 MiB, a tail of 16 MiB: entries of up to 2 MiB. */
     public static MmapConfig defaults() {
         return new MmapConfig(64 << 20, 16 << 20);
+    }
+
+    /** Returns the same settings with another writer. */
+    public MmapConfig withWriter(Writer other) {
+        return new MmapConfig(segmentBytes, tailBytes, snapshotPace, other);
     }
 
     /** Returns how long a command may be in a log of these sizes, as {@link RaftLog#maxCommandLength()} says it. */

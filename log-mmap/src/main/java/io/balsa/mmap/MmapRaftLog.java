@@ -84,6 +84,8 @@ final class MmapRaftLog implements RaftLog {
         this.places = new EntryPlaces(tail, recovered.indexMap(), lastIndex + 1);
         this.writerThread = new Thread(writer, threadName);
         writerThread.setDaemon(true); // a log that a failed start left open must not keep the process
+        // The JVM throws the fault of a mapped page at a point of its choice, which may lie in the writer's handlers.
+        writerThread.setUncaughtExceptionHandler((thread, e) -> writer.fail(e));
     }
 
     static int maxRecordLength(MmapConfig config) {

@@ -41,12 +41,13 @@ public final class MmapStorage implements Storage {
     private final long boot;
     private final VoteFile votes;
     private final MmapRaftLog log;
+    private final WriterChoice writerChoice;
     private final SnapshotFiles snapshots;
     private final DirectoryLock lock;
     private boolean closed;
 
-    private MmapStorage(Path dir, Disk disk, VoteFile votes, MmapRaftLog log, SnapshotFiles snapshots,
-                        DirectoryLock lock) {
+    private MmapStorage(Path dir, Disk disk, VoteFile votes, MmapRaftLog log, WriterChoice writerChoice,
+                        SnapshotFiles snapshots, DirectoryLock lock) {
         this.dir = dir;
         this.disk = disk;
         this.identity = votes.identity();
@@ -54,6 +55,7 @@ public final class MmapStorage implements Storage {
         this.boot = (votes.bootCounter() << 32) | (ThreadLocalRandom.current().nextInt() & 0xFFFF_FFFFL);
         this.votes = votes;
         this.log = log;
+        this.writerChoice = writerChoice;
         this.snapshots = snapshots;
         this.lock = lock;
     }
@@ -196,7 +198,6 @@ public final class MmapStorage implements Storage {
 
     static MmapStorage open(Path dir, MmapConfig config, Disk real) {
         JvmFlags.check();
-        Journal.quieten();
         if (!isFormatted(dir)) {
             if (isEmpty(dir)) {
                 throw new RaftException("directory " + dir + " holds no server; format it for a new one");
@@ -215,7 +216,11 @@ public final class MmapStorage implements Storage {
             votes = VoteFile.open(dir, spare);
             Housekeeping.writeFilesAnew(dir, votes.slot(), spare);
             snapshots = SnapshotFiles.open(dir, votes.identity().clusterId(), config.snapshotPace(), disk);
-            return new MmapStorage(dir, disk, votes, openLog(dir, config, votes, spare), snapshots, lock);
+            final Path logDirectory = SegmentFiles.logDirectory(dir);
+            disk.createDirectories(logDirectory);
+            final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
+            final MmapRaftLog log = openLog(dir, config.withWriter(choice.writer()), votes, spare);
+            return new MmapStorage(dir, disk, votes, log, choice, snapshots, lock);
         } catch (IOException e) {
             release(snapshots, votes, lock);
             throw new StorageException("the log in " + dir + " cannot be opened: " + e
@@ -233,7 +238,6 @@ public final class MmapStorage implements Storage {
 
     private static MmapRaftLog openLog(Path dir, MmapConfig config, VoteFile votes, SpareSpace disk)
         throws IOException {
-        disk.createDirectories(SegmentFiles.logDirectory(dir));
         final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
         final Recovered recovered = findings.recovered();
         Housekeeping.force(dir, findings, disk);
@@ -322,6 +326,11 @@ public final class MmapStorage implements Storage {
     @Override
     public RaftLog log() {
         return log;
+    }
+
+    /** Returns the writer in use: the configured one, unless a mapping is unsafe on the log's file system. */
+    public WriterChoice writerChoice() {
+        return writerChoice;
     }
 
     @Override

@@ -12,12 +12,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * before. Belongs to the log thread.
  */
 final class RecordBatch {
-    private static final int STAGED_BYTES = 256 << 10;
     private static final int WORD = SegmentView.WORD;
 
     private final Journal journal;
     private final ActiveSegment active;
-    private final ByteBuffer staged = ByteBuffer.allocateDirect(STAGED_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final ByteBuffer staged;
 
     // Where the first word that is staged belongs.
     private int stagedFrom;
@@ -26,6 +25,7 @@ final class RecordBatch {
     RecordBatch(Journal journal, ActiveSegment active) {
         this.journal = journal;
         this.active = active;
+        this.staged = ByteBuffer.allocateDirect(active.stepBytes()).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /**

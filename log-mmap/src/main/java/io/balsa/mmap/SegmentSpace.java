@@ -1,6 +1,7 @@
 package io.balsa.mmap;
 
 import java.util.concurrent.TimeUnit;
+
 import org.agrona.BitUtil;
 
 /**
@@ -20,10 +21,10 @@ final class SegmentSpace {
     static final int BEGIN = 48 << 10;
     /** How long the writer sleeps between looks for the next segment. */
     static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    static final int PAGE = 4096;
     // For the end mark, and for the further index page that a million records would need.
     private static final int LIBRARY_END = 24 << 10;
     private static final int WORD = 4;
-    private static final int PAGE = 4096;
 
     private SegmentSpace() {
     }

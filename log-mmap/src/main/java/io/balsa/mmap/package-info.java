@@ -74,11 +74,15 @@
  *
  * <h2>Reasons</h2>
  * <ul>
- * <li>Chronicle's {@code sync()} reports no errors and misses earlier chunks, so a batch is written and forced by one
- * call on a {@code DSYNC} channel. Copy-on-write file systems get two calls: a write without space may be retried
- * there, and a failed force never may.
- * <li>The library writes only a segment's first record and end mark. Its tailer still reads the log, when moved to each
- * segment. This relies on mappings that show writes at once, as Linux has on local disks.
+ * <li>Records go through the library's appender into its mapping, see {@link io.balsa.mmap.SegmentByMapping}. The
+ * library's {@code sync()} reports no errors and misses earlier chunks, so the log forces the batch's pages itself.
+ * <li>The kernel may write mapped pages early and in any order. Checksums and the chain make that a torn tail like any
+ * other, and the place that the library notes in its first page is never used by a recovery.
+ * <li>Where a mapped page may find no space, {@link io.balsa.mmap.WriterChoice} takes
+ * {@link io.balsa.mmap.SegmentByCalls}: a batch is written and forced by one call on a {@code DSYNC} channel.
+ * Copy-on-write file systems get two calls: a write without space may be retried there, and a failed force never may.
+ * The library then writes only a segment's first record and end mark.
+ * <li>Both writers rely on calls and mappings sharing one page cache, as Linux has on local disks.
  * <li>Each run has its own queue directory, because the library repairs or appends to files that it finds.
  * <li>Old records are read by calls: a bad sector under a mapping would kill the process. Mappings are advised for
  * random access, since read-ahead creates large folios that each force writes whole.

@@ -3,20 +3,28 @@ package io.balsa.mmap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
-import io.balsa.raft.spi.RaftLog;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
+
+import com.sun.management.ThreadMXBean;
+import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The loop thread's side of the log makes no garbage, and the log thread next to none. */
+@ParameterizedClass
+@EnumSource(MmapConfig.Writer.class)
 class AllocationTest {
     private static final int LENGTH = 100;
     private static final int COUNT = 100_000;
 
+    @Parameter
+    private MmapConfig.Writer writer;
     @TempDir
     private Path temp;
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[LENGTH]);
@@ -27,7 +35,7 @@ class AllocationTest {
     @Test
     void appendingPollingAndReadingAllocateNothing() {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final MmapConfig config = new MmapConfig(64 << 20, 4 << 20);
+        final MmapConfig config = new MmapConfig(64 << 20, 4 << 20).withWriter(writer);
         try (MmapStorage storage = MmapStorage.open(dir, config)) {
             final RaftLog log = storage.log();
             final RaftLog.PersistedConsumer onPersisted = (index, term) -> persisted = index;

@@ -22,7 +22,18 @@ final class ChildJvm {
         "--add-exports", "java.base/sun.nio.ch=ALL-UNNAMED",
         "--add-exports", "java.base/jdk.internal.ref=ALL-UNNAMED");
 
+    private static final String WRITER = "writer";
+
     private ChildJvm() {
+    }
+
+    static Process start(MmapConfig.Writer writer, Class<?> main, Path dir) throws IOException {
+        return start(List.of("-D" + WRITER + "=" + writer), main, dir);
+    }
+
+    /** In the child: a small log with the writer that it was started with. */
+    private static MmapConfig small() {
+        return Directories.SMALL.withWriter(MmapConfig.Writer.valueOf(System.getProperty(WRITER)));
     }
 
     static Process start(boolean withFlags, Class<?> main, Path dir) throws IOException {
@@ -38,9 +49,9 @@ final class ChildJvm {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(flags);
+        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
         command.addAll(more);
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-            main.getName(), dir.toString()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), dir.toString()));
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
     }
 
@@ -68,7 +79,7 @@ final class ChildJvm {
         }
 
         public static void main(String[] args) {
-            final MmapStorage storage = MmapStorage.open(Path.of(args[0]), Directories.SMALL, new SparseDisk());
+            final MmapStorage storage = MmapStorage.open(Path.of(args[0]), small(), new SparseDisk());
             final RaftLog log = storage.log();
             final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             try {
@@ -160,7 +171,7 @@ final class ChildJvm {
         }
 
         public static void main(String[] args) {
-            final MmapStorage storage = MmapStorage.open(Path.of(args[0]), Directories.SMALL);
+            final MmapStorage storage = MmapStorage.open(Path.of(args[0]), small());
             final long term = storage.votes().currentTerm() + 1;
             storage.votes().persist(term, 0);
             System.out.println("term " + term);

@@ -30,6 +30,11 @@ final class CopyingDisk extends ForwardingDisk {
     }
 
     @Override
+    public String fileSystem(Path directory) {
+        return "btrfs";
+    }
+
+    @Override
     public boolean writesInPlace(Path directory) {
         return false;
     }

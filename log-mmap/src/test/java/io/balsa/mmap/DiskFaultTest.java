@@ -27,21 +27,31 @@ import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the log does when the disk fails, stalls, or is full. */
+@ParameterizedClass
+@EnumSource(MmapConfig.Writer.class)
 class DiskFaultTest {
     private static final Set<Integer> MEMBERS = Set.of(0, 1, 2);
 
+    @Parameter
+    private MmapConfig.Writer writer;
     @TempDir
     private Path temp;
     private final StalledDisk disk = new StalledDisk();
 
+    private MmapConfig small() {
+        return Directories.SMALL.withWriter(writer);
+    }
+
     @Test
     void afterAFailedForceNothingCountsAndNothingIsTriedAgain() {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk);
+        final MmapStorage storage = MmapStorage.open(dir, small(), disk);
         final RaftLog log = storage.log();
         Directories.appendDurably(log, 1, 5, 100);
         Directories.awaitNextSegment(dir);
@@ -67,7 +77,7 @@ class DiskFaultTest {
     private PowerCut withAFailedForce(Path dir) throws IOException {
         Directories.formatted(dir);
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, power);
+        final MmapStorage storage = MmapStorage.open(dir, small(), power);
         Directories.appendDurably(storage.log(), 1, 5, 100);
         Directories.awaitNextSegment(dir);
         power.failForce();
@@ -80,7 +90,7 @@ class DiskFaultTest {
     /** Starts once more, acknowledges an entry, and loses the power. */
     private void assertKeptByTheNextStart(Path dir, PowerCut power, Disk start, List<Long> found) throws IOException {
         final Path left = dir.resolveSibling("left-of-" + dir.getFileName());
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, start);
+        final MmapStorage storage = MmapStorage.open(dir, small(), start);
         final List<Long> terms = new ArrayList<>(Directories.terms(storage.log()));
         assertTrue(found.equals(terms) || found.subList(0, 5).equals(terms), terms::toString);
         Directories.appendDurably(storage.log(), 2, 1, 100);
@@ -99,8 +109,8 @@ class DiskFaultTest {
     }
 
     /** Five entries, a snapshot and the members, of which the disk lacks what it called done last. */
-    private static MmapStorage lyingTo(Path dir, PowerCut power) {
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, power);
+    private MmapStorage lyingTo(Path dir, PowerCut power) {
+        final MmapStorage storage = MmapStorage.open(dir, small(), power);
         Directories.appendDurably(storage.log(), 1, 3, 10_000);
         Directories.awaitNextSegment(dir);
         power.lie(true);
@@ -113,7 +123,7 @@ class DiskFaultTest {
     /** Starts once more, acknowledges an entry, and loses the power. */
     private void assertAllIsWrittenAnew(Path dir, PowerCut power) throws IOException {
         final Path left = temp.resolve("left");
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, power);
+        final MmapStorage storage = MmapStorage.open(dir, small(), power);
         Directories.appendDurably(storage.log(), 2, 1, 100);
         final List<Long> terms = Directories.terms(storage.log());
         assertTrue(terms.size() > 5, terms::toString);
@@ -135,7 +145,7 @@ class DiskFaultTest {
         lyingTo(dir, power).close();
         power.lie(false);
         power.failForce();
-        assertThrows(StorageException.class, () -> MmapStorage.open(dir, Directories.SMALL, power));
+        assertThrows(StorageException.class, () -> MmapStorage.open(dir, small(), power));
         assertAllIsWrittenAnew(dir, power);
     }
 
@@ -211,7 +221,7 @@ class DiskFaultTest {
     @Test
     void aFailedVoteIsNotTriedAgainAndTheOldOneStays() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk);
+        final MmapStorage storage = MmapStorage.open(dir, small(), disk);
         storage.votes().persist(4, 1);
         Directories.awaitNextSegment(dir);
         disk.failAfter(0);
@@ -228,7 +238,7 @@ class DiskFaultTest {
     @Test
     void whileTheDiskStallsEntriesAreTakenReadAndNotReported() {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
             final int taken = fillMemoryWhileStalled(log);
@@ -263,7 +273,7 @@ class DiskFaultTest {
     void aFullDiskIsRefusedBeforeItIsHitAndLeavesRoomForANoOp() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         disk.full(false);
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
             disk.full(true);
@@ -286,7 +296,7 @@ class DiskFaultTest {
     @Test
     void aFaultNobodyForesawIsRefusedAsAFullDiskIsAndPasses() {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
             disk.broken(true);
@@ -300,7 +310,7 @@ class DiskFaultTest {
     @Test
     void whatIsWrittenIsForcedAlthoughWhatComesNextFindsNoSpace() {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
             disk.full(true);
@@ -317,7 +327,7 @@ class DiskFaultTest {
     @Test
     void aCloseWaitsForASegmentThatIsBeingAllocated() throws InterruptedException {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk);
+        final MmapStorage storage = MmapStorage.open(dir, small(), disk);
         final RaftLog log = storage.log();
         Directories.awaitNextSegment(dir);
         disk.holdAllocations(true);
@@ -374,7 +384,7 @@ class DiskFaultTest {
             "a small file system cannot be mounted here (needs root)");
         try {
             final Path dir = Directories.formatted(mount.resolve("node"));
-            try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {
+            try (MmapStorage storage = MmapStorage.open(dir, small())) {
                 final Path ballast = mount.resolve("ballast");
                 fill(ballast);
                 final RaftLog log = storage.log();
@@ -404,7 +414,7 @@ class DiskFaultTest {
             "a small file system cannot be mounted here (needs root)");
         try {
             final Path dir = Directories.formatted(mount.resolve("node"));
-            final Process child = ChildJvm.start(true, ChildJvm.OnUnallocatedSegments.class, dir);
+            final Process child = ChildJvm.start(writer, ChildJvm.OnUnallocatedSegments.class, dir);
             final List<String> said;
             try (BufferedReader output = ChildJvm.output(child)) {
                 said = output.lines().toList();
@@ -432,7 +442,7 @@ class DiskFaultTest {
     @Test
     void aForceThatTakesTwoSecondsHoldsBackNothingButTheReport() {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
             Directories.awaitNextSegment(dir);
@@ -464,7 +474,7 @@ class DiskFaultTest {
     void aDirectoryThatCouldNotBeForcedIsNotForcedAgainAndTheLogIsOver() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final StepDisk steps = new StepDisk();
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, steps);
+        final MmapStorage storage = MmapStorage.open(dir, small(), steps);
         final RaftLog log = storage.log();
         Directories.awaitNextSegment(dir);
         final String names = "force directory " + Directories.segments(dir).getLast().getParent().getFileName();

@@ -7,10 +7,11 @@ import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that appends is killed (kill -9), again and again, on the same directory. */
+/** A process that appends is killed (kill -9), again and again, on the same directory; the writers take turns. */
 class KillTest {
     private static final int ROUNDS = 5;
 
@@ -23,7 +24,8 @@ class KillTest {
         final Random random = new Random(42);
         long durable = 0;
         for (int round = 1; round <= ROUNDS; round++) {
-            final Process process = ChildJvm.start(true, ChildJvm.Appender.class, dir);
+            final MmapConfig.Writer writer = MmapConfig.Writer.values()[round % 2];
+            final Process process = ChildJvm.start(writer, ChildJvm.Appender.class, dir);
             try (BufferedReader output = ChildJvm.output(process)) {
                 assertEquals("term " + round, output.readLine());
                 final int lines = 1 + random.nextInt(200);

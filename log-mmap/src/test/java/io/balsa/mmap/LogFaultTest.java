@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The calls to the disk that a log, its votes and its recovery make fail once, each in a life of its own on real
@@ -71,7 +73,11 @@ class LogFaultTest {
         }
 
         MmapStorage open() {
-            final MmapStorage storage = MmapStorage.open(dir, TINY, disk);
+            return open(TINY.writer());
+        }
+
+        MmapStorage open(MmapConfig.Writer writer) {
+            final MmapStorage storage = MmapStorage.open(dir, TINY.withWriter(writer), disk);
             open = Optional.of(storage);
             promised.use(storage);
             return storage;
@@ -137,12 +143,13 @@ class LogFaultTest {
         return MmapStorage.open(dir, TINY, disk);
     }
 
-    @Test
-    void aLogThatGrowsIsCutOffAndCompacted() {
+    @ParameterizedTest
+    @EnumSource
+    void aLogThatGrowsIsCutOffAndCompacted(MmapConfig.Writer writer) {
         final Path former = temp.resolve("former");
         MmapStorage.format(former, Directories.IDENTITY);
         failAtEveryCall(former, life -> {
-            final MmapStorage storage = life.open();
+            final MmapStorage storage = life.open(writer);
             life.awaitNextSegment();
             life.promised.appendDurably(1, 9);
             life.awaitNextSegment();
@@ -164,7 +171,7 @@ class LogFaultTest {
     void aStartAfterACrashThatToreTheLog() {
         final Path former = killedWithATornTail();
         failAtEveryCall(former, life -> {
-            life.open();
+            life.open(MmapConfig.Writer.CALLS);
             life.awaitNextSegment();
             life.promised.appendDurably(3, 1);
             life.close();

@@ -1,16 +1,24 @@
 package io.balsa.mmap;
 
-import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.contract.MemoryQuorumLogContract;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.testkit.contract.MemoryQuorumLogContract;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The memory-mapped log keeps the contract of a log whose entries count in memory. */
+@ParameterizedClass
+@EnumSource(MmapConfig.Writer.class)
 class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
+    @Parameter
+    private MmapConfig.Writer writer;
     @TempDir
     private Path temp;
     private Path dir;
@@ -23,7 +31,7 @@ class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
             dir = temp.resolve("node");
             MmapStorage.format(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
         }
-        opened.add(MmapStorage.open(dir, Directories.SMALL, disk));
+        opened.add(MmapStorage.open(dir, Directories.SMALL.withWriter(writer), disk));
         return opened.getLast().log();
     }
 

@@ -1,15 +1,23 @@
 package io.balsa.mmap;
 
-import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.testkit.contract.RaftLogCompactionContract;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.testkit.contract.RaftLogCompactionContract;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The memory-mapped log keeps the contract of a log. */
+@ParameterizedClass
+@EnumSource(MmapConfig.Writer.class)
 class MmapRaftLogTest extends RaftLogCompactionContract {
+    @Parameter
+    private MmapConfig.Writer writer;
     @TempDir
     private Path temp;
     private Path dir;
@@ -25,7 +33,7 @@ class MmapRaftLogTest extends RaftLogCompactionContract {
         if (storage != null) {
             storage.close();
         }
-        storage = MmapStorage.open(dir, Directories.SMALL, disk);
+        storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), disk);
         return storage.log();
     }
 

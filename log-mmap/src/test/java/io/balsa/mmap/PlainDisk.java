@@ -14,6 +14,12 @@ class PlainDisk implements Disk {
         RealDisk.REAL.force(channel, metaData);
     }
 
+    /** So that the writer that a test asks for is taken, wherever its directory lies. */
+    @Override
+    public String fileSystem(Path directory) {
+        return "ext4";
+    }
+
     /** In two steps, as the kernel does it, so that a test can look and fail in between. */
     @Override
     public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {

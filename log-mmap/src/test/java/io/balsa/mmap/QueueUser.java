@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore;
 import net.openhft.chronicle.queue.rollcycles.SparseRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 
@@ -67,6 +69,17 @@ final class QueueUser {
                 document.wire().bytes().write(bytes);
             }
             return CYCLE.toSequenceNumber(appender.lastIndexAppended());
+        }
+    }
+
+    /** Returns how many documents of the newest segment came through an appender, which notes the last one's place. */
+    static long appendedByTheLibrary(Path dir, MmapConfig config) {
+        final List<Directories.Place> records = Directories.records(dir);
+        final Directories.Place last = records.getLast();
+        try (SingleChronicleQueue queue = queue(last.file().getParent(), config).readOnly(true).build();
+             SingleChronicleQueueStore store = queue.storeForCycle(segment(last), 0, false, null)) {
+            return records.stream().filter(record -> record.file().equals(last.file())
+                && record.payload() - SegmentView.WORD <= store.writePosition()).count();
         }
     }
 

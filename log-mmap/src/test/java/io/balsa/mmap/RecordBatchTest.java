@@ -17,11 +17,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Entries that came in during a force, and go to the disk together behind the library's back. */
+/** Entries that came in during a force, and go to the disk together. */
 class RecordBatchTest {
-    private static final MmapConfig ROOMY = new MmapConfig(8 << 20, 8 << 20);
+    private static final MmapConfig MAPPED = new MmapConfig(8 << 20, 8 << 20);
+    private static final MmapConfig CALLS = MAPPED.withWriter(MmapConfig.Writer.CALLS);
     private static final String WRITE = "write ";
     private static final String FORCE = "force ";
 
@@ -64,7 +66,7 @@ class RecordBatchTest {
 
     @Test
     void anEntryIsWrittenAndForcedByOneCallAndSoAreFiveHundredThatCameTogether() {
-        try (MmapStorage storage = MmapStorage.open(dir, ROOMY, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, CALLS, disk)) {
             final int before = disk.calls().size();
             appendTogether(storage.log(), repeated(500, 64));
             Directories.awaitPersisted(storage.log(), 501);
@@ -75,7 +77,7 @@ class RecordBatchTest {
     /** Each force of a part would cost as much as one of all. */
     @Test
     void whatDoesNotFitOneCallIsForcedOnce() {
-        try (MmapStorage storage = MmapStorage.open(dir, ROOMY, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, CALLS, disk)) {
             Directories.appendDurably(storage.log(), 1, 1, 64);
             final int before = disk.calls().size();
             appendTogether(storage.log(), 64, 300_003, 200_000, 100_000, 64);
@@ -87,15 +89,32 @@ class RecordBatchTest {
     }
 
     @Test
-    void whatDoesNotFitOneCallOutlivesAPowerCut() throws IOException {
+    void theMappedWriterStoresFiveHundredAndForcesThemByOneCall() {
+        try (MmapStorage storage = MmapStorage.open(dir, MAPPED, disk)) {
+            final int before = disk.calls().size();
+            appendTogether(storage.log(), repeated(500, 64));
+            Directories.awaitPersisted(storage.log(), 501);
+            assertEquals(List.of(FORCE, FORCE),
+                callsToTheSegment(before).stream().filter(call -> !call.equals("read ")).toList());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void whatDoesNotFitOneCallOutlivesAPowerCut(MmapConfig.Writer writer) throws IOException {
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         final Path left = temp.resolve("left");
-        try (MmapStorage storage = MmapStorage.open(dir, ROOMY, power)) {
-            Directories.appendDurably(storage.log(), 1, 3, 300_003);
+        try (MmapStorage storage = MmapStorage.open(dir, MAPPED.withWriter(writer), power)) {
+            synchronized (power) { // holds the force of the first batch, so that the rest is one
+                for (int i = 0; i < 9; i++) {
+                    Directories.append(storage.log(), 1, 300_003);
+                }
+            }
+            Directories.awaitPersisted(storage.log(), 9);
             power.look(left);
         }
-        try (MmapStorage storage = MmapStorage.open(left, ROOMY)) {
-            assertEquals(3, Directories.terms(storage.log()).size());
+        try (MmapStorage storage = MmapStorage.open(left, CALLS)) {
+            assertEquals(9, Directories.terms(storage.log()).size());
         }
     }
 
@@ -103,19 +122,19 @@ class RecordBatchTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theLibraryReadsEveryRecordThatItDidNotWriteItself(boolean copying) {
-        try (MmapStorage storage = MmapStorage.open(dir, ROOMY, copying ? new CopyingDisk(disk) : disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, CALLS, copying ? new CopyingDisk(disk) : disk)) {
             appendTogether(storage.log(), repeated(50, 8, 9, 4_090, 70_001));
             Directories.awaitPersisted(storage.log(), 201);
             appendTogether(storage.log(), 300_003, 11, 300_001);
             Directories.awaitPersisted(storage.log(), 205);
         }
-        QueueUser.assertReadsAll(dir, ROOMY);
+        QueueUser.assertReadsAll(dir, CALLS);
         Directories.use(dir, storage -> assertEquals(205, Directories.terms(storage.log()).size()));
     }
 
     @Test
     void ofABatchThatWasHalfWrittenNothingCountsAndWhatWasDurableStays() {
-        try (MmapStorage storage = MmapStorage.open(dir, ROOMY, disk)) {
+        try (MmapStorage storage = MmapStorage.open(dir, CALLS, disk)) {
             Directories.appendDurably(storage.log(), 1, 5, 64);
             final String segment = Directories.segments(dir).getLast().getFileName().toString();
             disk.failLater(WRITE + segment, 1, Failure.AFTER);
@@ -130,10 +149,11 @@ class RecordBatchTest {
     }
 
     /** More than the library has a place for in the first page of its index. */
-    @Test
-    void moreThanAMillionRecordsInOneSegment() {
+    @ParameterizedTest
+    @EnumSource
+    void moreThanAMillionRecordsInOneSegment(MmapConfig.Writer writer) {
         final int count = 1_200_000;
-        final MmapConfig config = new MmapConfig(128 << 20, 16 << 20);
+        final MmapConfig config = new MmapConfig(128 << 20, 16 << 20).withWriter(writer);
         try (MmapStorage storage = MmapStorage.open(dir, config)) {
             final RaftLog log = storage.log();
             final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);

@@ -100,7 +100,7 @@ final class StalledDisk extends PlainDisk {
 
     @Override
     public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
-        awaitLetThrough(false);
+        awaitLetThrough(!Thread.currentThread().getName().endsWith("-preparer")); // that one forces zeros
         RealDisk.REAL.forcePart(channel, mapped, from, to);
     }
 

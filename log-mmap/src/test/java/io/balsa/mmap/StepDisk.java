@@ -158,6 +158,11 @@ final class StepDisk implements Disk {
     }
 
     @Override
+    public String fileSystem(Path directory) {
+        return base.fileSystem(directory);
+    }
+
+    @Override
     public void force(FileChannel channel, boolean metaData) throws IOException {
         step(named("force", channel), () -> {
             base.force(channel, metaData);

@@ -160,7 +160,10 @@ public final class BalsaNode {
         return this;
     }
 
-    /** Sets the sizes of the log; by default {@link MmapConfig#defaults()}. */
+    /**
+     * Sets the sizes and the {@linkplain MmapConfig#withWriter writer} of the log; by default
+     * {@link MmapConfig#defaults()}.
+     */
     public BalsaNode log(MmapConfig log) {
         this.log = Objects.requireNonNull(log, "log");
         return this;

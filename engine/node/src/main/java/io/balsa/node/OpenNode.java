@@ -1,13 +1,16 @@
 package io.balsa.node;
 
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.WriterChoice;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Threads;
@@ -26,6 +29,8 @@ public final class OpenNode implements AutoCloseable {
         /** It was damaged or wiped, and was emptied for the peers to fill it again. */
         EMPTIED
     }
+
+    private static final System.Logger LOGGER = GuardedLogger.of(OpenNode.class);
 
     private final SortedMap<Integer, Endpoint> places;
     private final MmapStorage storage;
@@ -83,7 +88,11 @@ public final class OpenNode implements AutoCloseable {
             throw new IllegalStateException("node " + config.nodeId() + " was started or closed before; open it again");
         }
         done = true;
-        return RaftNode.start(config, storage, transport, machine);
+        final RaftNode<R> node = RaftNode.start(config, storage, transport, machine);
+        final WriterChoice choice = storage.writerChoice();
+        LOGGER.log(System.Logger.Level.INFO, "node " + config.nodeId() + " uses the log writer '"
+            + choice.writer().name().toLowerCase(Locale.ROOT) + "', because " + choice.reason());
+        return node;
     }
 
     /** Closes what was opened, unless the member was started. */

@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
@@ -175,6 +177,23 @@ final class BalsaNodeTest {
     }
 
     @Test
+    void aMemberMaySwitchItsWriterAtAnyStart() {
+        final MmapConfig calls = MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS);
+        final Logger logger = Logger.getLogger(OpenNode.class.getName());
+        final List<String> lines = new CopyOnWriteArrayList<>();
+        logger.setFilter(line -> lines.add(line.getMessage()));
+        try {
+            assertEquals(1, commitAlone(BalsaNode.of(0, alone, dir(0)).bootstrap(true)));
+            assertEquals(2, commitAlone(BalsaNode.of(0, alone, dir(0)).log(calls)));
+            assertEquals(3, commitAlone(BalsaNode.of(0, alone, dir(0))));
+        } finally {
+            logger.setFilter(null);
+        }
+        assertEquals(List.of(false, true, false),
+            lines.stream().map("node 0 uses the log writer 'calls', because it is configured"::equals).toList());
+    }
+
+    @Test
     void otherMembersAreRefusedAndOtherAddressesAreNot() {
         BalsaNode.of(0, alone, dir(0)).bootstrap(true).open().close(); // nothing but its founders is known of it
         assertRefused("was made for the members 0, not for 0,1,2",
@@ -186,9 +205,9 @@ final class BalsaNodeTest {
     @Test
     void onceTheLogNamesTheMembersTheyMayBeLeftOut() {
         try (RaftNode<Long> node = BalsaNode.of(0, alone, dir(0)).bootstrap(true).start(new Counter())) {
-            while (node.status().members().membership().level() < 2) {
+            do {
                 commit(List.of(node));
-            }
+            } while (node.status().members().membership().level() < 2);
         }
         try (OpenNode open = BalsaNode.of(0, Map.of(), dir(0)).open()) {
             assertEquals(alone, open.members());

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.kv.KvNode.DiskUse;
+import io.balsa.mmap.MmapConfig.Writer;
 import picocli.CommandLine.Option;
 
 /** What a node does with its disk. */
@@ -25,6 +26,11 @@ final class DiskOptions {
         description = "one file of the log, allocated ahead: 16MiB to 1GiB, a power of two (default: 64MiB)")
     private Long logSegment;
 
+    @Option(names = "--log-writer", paramLabel = "WRITER", converter = WriterName.class,
+        description = "mapped: Chronicle Queue appends entries to its mapping, on ext4, XFS and tmpfs; calls: one "
+            + "system call writes a batch, as on all other file systems (default: mapped)")
+    private Writer logWriter;
+
     @Option(names = "--disk-stall-timeout", paramLabel = "TIME",
         description = "a leader whose own disk made nothing durable for this long steps down (default: 5s)")
     private Duration diskStallTimeout;
@@ -33,7 +39,8 @@ final class DiskOptions {
         return new DiskUse(snapshotEvery == null ? defaults.snapshotEvery() : snapshotEvery,
             keepLog == null ? defaults.keepLog() : keepLog,
             logSegment == null ? defaults.logSegment() : (int) Math.min(logSegment, Integer.MAX_VALUE),
-            diskStallTimeout == null ? defaults.stallTimeout() : diskStallTimeout);
+            diskStallTimeout == null ? defaults.stallTimeout() : diskStallTimeout,
+            logWriter == null ? defaults.logWriter() : logWriter);
     }
 
     /** The same options for another process. */
@@ -45,6 +52,9 @@ final class DiskOptions {
         if (diskStallTimeout != null) {
             arguments.addAll(List.of("--disk-stall-timeout", diskStallTimeout.toMillis() + "ms"));
         }
+        if (logWriter != null) {
+            arguments.addAll(List.of("--log-writer", ConstantName.of(logWriter)));
+        }
         return arguments;
     }
 
@@ -52,6 +62,12 @@ final class DiskOptions {
         if (bytes != null) {
             final boolean wholeMib = bytes > 0 && bytes % MIB == 0;
             arguments.addAll(List.of(option, wholeMib ? bytes / MIB + "MiB" : bytes.toString()));
+        }
+    }
+
+    private static final class WriterName extends ConstantName<Writer> {
+        WriterName() {
+            super(Writer.class);
         }
     }
 }

@@ -1,16 +1,11 @@
 package io.balsa.kv.cli;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 import io.balsa.kv.KvNode.Options;
 import io.balsa.raft.spi.Durability;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** When a write counts, and what to do where too many of those that counted may be lost. */
 final class DurabilityOptions {
@@ -37,7 +32,7 @@ final class DurabilityOptions {
     List<String> asArguments() {
         final List<String> arguments = new ArrayList<>();
         if (durability != null) {
-            arguments.addAll(List.of("--durability", Name.of(durability)));
+            arguments.addAll(List.of("--durability", ConstantName.of(durability)));
         }
         if (unsafeRecover) {
             arguments.add(UNSAFE_RECOVER);
@@ -45,17 +40,9 @@ final class DurabilityOptions {
         return arguments;
     }
 
-    /** As it is typed. */
-    private static final class Name implements ITypeConverter<Durability> {
-        static String of(Durability durability) {
-            return durability.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-
-        @Override
-        public Durability convert(String text) {
-            return Arrays.stream(Durability.values()).filter(one -> of(one).equals(text)).findFirst()
-                .orElseThrow(() -> new TypeConversionException("'" + text + "' is none of "
-                    + Arrays.stream(Durability.values()).map(Name::of).collect(Collectors.joining(", "))));
+    private static final class Name extends ConstantName<Durability> {
+        Name() {
+            super(Durability.class);
         }
     }
 }

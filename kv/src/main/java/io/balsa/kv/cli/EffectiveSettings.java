@@ -55,7 +55,8 @@ record EffectiveSettings(CommandSpec command, Options options) {
             "disk-stall-timeout", options.disk().stallTimeout().toMillis() + "ms",
             "snapshot-every", (options.disk().snapshotEvery() >> 20) + "MiB",
             "keep-log", (options.disk().keepLog() >> 20) + "MiB",
-            "log-segment", (options.disk().logSegment() >> 20) + "MiB");
+            "log-segment", (options.disk().logSegment() >> 20) + "MiB",
+            "log-writer", ConstantName.of(options.disk().logWriter()));
         return Optional.ofNullable(
             option.type() == boolean.class ? "false" : ofEngine.getOrDefault(name, option.defaultValue()));
     }

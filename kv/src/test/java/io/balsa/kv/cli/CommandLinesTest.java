@@ -32,6 +32,8 @@ final class CommandLinesTest {
             + "--disk-stall-timeout 5s --durability memory-quorum",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --rebuild --unsafe-recover",
         "node --id 0 --resp-port 7400 --dir DIR",
+        "node --id 0 --resp-port 7400 --dir DIR --log-writer calls",
+        "cluster --dir DIR --log-writer mapped",
         "node --id 3 --join 127.0.0.1:7400 --raft 127.0.0.1:9030 --resp-port 7403 --dir DIR --replace 2",
         "node --id 3 --join 127.0.0.1:7400,127.0.0.1:7401 --raft 127.0.0.1:9030 --resp-port 7403 --dir DIR --learner",
         "member list --json --cluster 127.0.0.1:7400 --timeout 5s",

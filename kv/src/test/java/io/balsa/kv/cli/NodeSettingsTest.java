@@ -44,6 +44,12 @@ final class NodeSettingsTest {
     }
 
     @Test
+    void theLogWriterIsASetting() throws IOException {
+        assertTrue(print(0, REQUIRED).replaceAll(" +", " ").contains("log-writer = mapped # default"));
+        assertTrue(print(0, REQUIRED + "log-writer = calls").replaceAll(" +", " ").contains("log-writer = calls # "));
+    }
+
+    @Test
     void whatIsPrintedIsASettingsFile() throws IOException {
         final String first = print(0, REQUIRED + "members = 1=a:1,2=b:1", "--rebuild");
         assertEquals(first.replaceAll(" +# .*", ""), print(0, first).replaceAll(" +# .*", ""));

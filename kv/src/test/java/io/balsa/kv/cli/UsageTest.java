@@ -102,6 +102,7 @@ final class UsageTest {
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 20MiB | segmentBytes",
         "cluster --dir DIR --snapshot-every 5T                | '5T' is not a size; write it like",
         "cluster --dir DIR --keep-log 64m --disk-stall-timeout 1h --nodes 0 | --nodes",
+        "cluster --dir DIR --log-writer direct                | mapped, calls",
         "cluster --dir DIR --keep-log 9999999GiB              | pebibyte",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 1KiB | logSegment",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --disk-stall-timeout 1ms | diskStallTimeout",

@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * Does what may fail on a real disk, so that a test can make it fail. Not among it is what Chronicle Queue does itself:
- * it maps a segment that was allocated here, and names it.
+ * it maps a segment that was allocated here, names it, and stores into it.
  */
 public interface Disk {
     /** File systems that never write over what a file holds. */
@@ -98,9 +98,14 @@ public interface Disk {
         }
     }
 
+    /** Returns the type of the file system that a directory lies on, as the mount table names it. */
+    default String fileSystem(Path directory) throws IOException {
+        return Files.getFileStore(directory).type();
+    }
+
     /** Whether what is written over takes no space: not so where a file system copies on write. */
     default boolean writesInPlace(Path directory) throws IOException {
-        return !COPYING.contains(Files.getFileStore(directory).type());
+        return !COPYING.contains(fileSystem(directory));
     }
 
     /** As {@link FileChannel#truncate(long)}. */

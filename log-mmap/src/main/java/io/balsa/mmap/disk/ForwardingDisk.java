@@ -72,6 +72,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public String fileSystem(Path directory) throws IOException {
+        return disk.fileSystem(directory);
+    }
+
+    @Override
     public boolean writesInPlace(Path directory) throws IOException {
         return disk.writesInPlace(directory);
     }

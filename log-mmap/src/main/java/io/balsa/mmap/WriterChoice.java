@@ -1,0 +1,38 @@
+package io.balsa.mmap;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+
+import io.balsa.mmap.MmapConfig.Writer;
+import io.balsa.mmap.disk.Disk;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Says which writer a start took. A store into a mapping cannot report that it found no space, so the mapping is taken
+ * only where allocating a segment is known to reserve all the space that its records need.
+ *
+ * @param writer the one in use
+ * @param reason why, in words that follow "because"
+ */
+@NullMarked
+public record WriterChoice(Writer writer, String reason) {
+    private static final Set<String> SAFE_TO_MAP = Set.of("ext4", "xfs", "tmpfs");
+
+    static WriterChoice of(Writer wanted, Path directory, Disk disk) throws IOException {
+        if (wanted == Writer.CALLS) {
+            return new WriterChoice(Writer.CALLS, "it is configured");
+        }
+        final String type = disk.fileSystem(directory);
+        if (!disk.writesInPlace(directory)) {
+            return new WriterChoice(Writer.CALLS, type + " copies on write, so that a mapped page may find no space");
+        }
+        if (!SAFE_TO_MAP.contains(type)) {
+            return new WriterChoice(Writer.CALLS, type + " is not known to reserve space for mapped pages");
+        }
+        if (!Journal.canAllocate()) {
+            return new WriterChoice(Writer.CALLS, "Chronicle's native library did not load, and segments are sparse");
+        }
+        return new WriterChoice(Writer.MAPPED, type + " reserves space for mapped pages");
+    }
+}
