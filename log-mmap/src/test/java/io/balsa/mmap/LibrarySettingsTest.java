@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import net.openhft.chronicle.queue.QueueSystemProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,17 +18,27 @@ class LibrarySettingsTest {
     private Path temp;
 
     @Test
-    void theLogSetsNoneAndIsTheSameUnderThoseOfAnEmbedder() throws Exception {
+    void theLogIsTheSameUnderThoseOfAnEmbedder() {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final Process child = ChildJvm.start(List.of("-Dchronicle.table.store.timeoutMS=30000",
-            "-Dnet.openhft.queue.builder.defaultEpoch=7200000",
-            "-Dnet.openhft.queue.builder.defaultRollCycle=net.openhft.chronicle.queue.RollCycles:FAST_DAILY"),
-            Embedder.class, dir);
+        final Map<String, String> defaults = Map.of(QueueSystemProperties.DEFAULT_EPOCH_PROPERTY, "7200000",
+            QueueSystemProperties.DEFAULT_ROLL_CYCLE_PROPERTY, "net.openhft.chronicle.queue.RollCycles:FAST_DAILY");
+        defaults.forEach(System::setProperty);
+        try {
+            Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 50, 20_000));
+        } finally {
+            defaults.keySet().forEach(System::clearProperty);
+        }
+        Directories.use(dir, after -> assertEquals(50, Directories.terms(after.log()).size()));
+    }
+
+    @Test
+    void theLogSetsNone() throws Exception {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Process child = ChildJvm.start(List.of("-Dchronicle.table.store.timeoutMS=30000"), Embedder.class, dir);
         try (BufferedReader output = ChildJvm.output(child)) {
             assertEquals(List.of("{chronicle.table.store.timeoutMS=30000}"), output.lines().toList());
         }
         assertEquals(0, child.waitFor());
-        Directories.use(dir, after -> assertEquals(50, Directories.terms(after.log()).size()));
     }
 
     /** Writes some segments, and prints the library's properties. */

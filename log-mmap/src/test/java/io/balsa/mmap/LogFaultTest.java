@@ -34,8 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The calls to the disk that a log, its votes and its recovery make fail once, each in a life of its own on real
@@ -143,9 +141,18 @@ class LogFaultTest {
         return MmapStorage.open(dir, TINY, disk);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aLogThatGrowsIsCutOffAndCompacted(MmapConfig.Writer writer) {
+    @Test
+    void aLogThatGrowsIsCutOffAndCompacted() {
+        growCutOffAndCompact(MmapConfig.Writer.CALLS);
+    }
+
+    @Test
+    void aMappedLogThatGrowsIsCutOffAndCompacted() {
+        growCutOffAndCompact(MmapConfig.Writer.MAPPED);
+        assertFailed("map", "read");
+    }
+
+    private void growCutOffAndCompact(MmapConfig.Writer writer) {
         final Path former = temp.resolve("former");
         MmapStorage.format(former, Directories.IDENTITY);
         failAtEveryCall(former, life -> {
