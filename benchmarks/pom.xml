@@ -21,6 +21,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
@@ -102,7 +103,7 @@
       </build>
     </profile>
     <profile>
-      <!-- runs the benchmarks: see README; which of them, and how long, with -Dbench.args -->
+      <!-- runs the benchmarks, as benchmarks/bin/jmh does; which of them, and how long, with -Dbench.args -->
       <id>bench</id>
       <build>
         <plugins>

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-# Finds Java for the launchers balsa, mr, rig and see-raft, and in a checkout builds what they run when it is
+# Finds Java for the launchers balsa, mr, jmh, rig and see-raft, and in a checkout builds what they run when it is
 # missing. They source this file after setting
 #
 #   root      the folder of the checkout or of the distribution

@@ -1,26 +1,31 @@
 package io.balsa.benchmarks;
 
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-import io.balsa.raft.Outcome;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 
-/** From {@code propose} to its answer at the leader, one command at a time: durable on a majority and applied. */
+/** Times one command at a time, from the call at the leader to its answer: durable on a majority and applied. */
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CommitLatency {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    @Benchmark
+    @Call("RaftNode.offer")
+    public void offer(Leader leader, Pipeline pipeline) {
+        pipeline.offered(leader.offer(pipeline), 1);
+    }
 
     @Benchmark
-    public Outcome<Void> commit(Leader leader) {
-        final Outcome<Void> outcome = leader.node().propose(leader.command(), 0, leader.bytes, TIMEOUT);
-        if (!(outcome instanceof Outcome.Committed)) {
-            throw new IllegalStateException("not committed: " + outcome);
-        }
-        return outcome;
+    @Call("RaftNode.propose")
+    public void commit(Leader leader) {
+        leader.propose.run();
+    }
+
+    @Benchmark
+    @Call("TypedNode.submit")
+    public void submit(TypedLeader leader) {
+        leader.submit.run();
     }
 }

@@ -56,12 +56,14 @@ public class FileFloor {
 
     @Benchmark
     @Threads(1)
+    @Call("FileChannel.write and force")
     public void writeAndForce() throws IOException {
         writeOnce();
     }
 
     @Benchmark
     @Threads(3)
+    @Call("FileChannel.write and force, three files at once")
     public void writeAndForceByThree() throws IOException {
         writeOnce();
     }

@@ -1,5 +1,9 @@
 package io.balsa.benchmarks;
 
+import java.time.Duration;
+
+import io.balsa.raft.Completion;
+import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Param;
@@ -8,12 +12,17 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** The leader of a fresh group of three, and a command for it. */
+/** Calls the leader of a fresh group of three with a command of raw bytes. */
 @State(Scope.Benchmark)
 public class Leader {
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     /** Command length. */
     @Param({"64", "1024"})
     public int bytes;
+
+    /** Proposes the command and waits for its commit. A field, so that passing it on allocates nothing. */
+    final Runnable propose = this::proposeOnce;
 
     private Group group;
     private RaftNode<Void> node;
@@ -31,11 +40,14 @@ public class Leader {
         group.close();
     }
 
-    RaftNode<Void> node() {
-        return node;
+    int offer(Completion<Void> completion) {
+        return node.offer(command, 0, bytes, completion);
     }
 
-    UnsafeBuffer command() {
-        return command;
+    private void proposeOnce() {
+        final Outcome<Void> outcome = node.propose(command, 0, bytes, TIMEOUT);
+        if (!(outcome instanceof Outcome.Committed)) {
+            throw new IllegalStateException("not committed: " + outcome);
+        }
     }
 }

@@ -23,8 +23,10 @@ import org.openjdk.jmh.annotations.TearDown;
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class RoundTrip {
+    /** Below the ports that groups and the tests of other modules choose. */
+    private static final int FIRST_PORT = 9_000 + 4 * (int) (ProcessHandle.current().pid() % 200);
     private static final Map<Integer, Endpoint> MEMBERS =
-        Map.of(0, Endpoint.parse("127.0.0.1:19100"), 1, Endpoint.parse("127.0.0.1:19110"));
+        Map.of(0, Endpoint.parse("127.0.0.1:" + FIRST_PORT), 1, Endpoint.parse("127.0.0.1:" + (FIRST_PORT + 2)));
 
     /** Frame length. */
     @Param({"64", "1024"})
@@ -52,6 +54,7 @@ public class RoundTrip {
     }
 
     @Benchmark
+    @Call("Transport.offer and poll")
     public void thereAndBack() {
         carry(here, 1, there);
         carry(there, 0, here);

@@ -16,10 +16,14 @@ final class Scratch implements AutoCloseable {
 
     Scratch() {
         try {
-            path = Files.createTempDirectory(Path.of(System.getProperty(BASE, ".")).toAbsolutePath(), "balsa-bench-");
+            path = Files.createTempDirectory(base(), "balsa-bench-");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    static Path base() {
+        return Path.of(System.getProperty(BASE, ".")).toAbsolutePath();
     }
 
     Path resolve(String name) {

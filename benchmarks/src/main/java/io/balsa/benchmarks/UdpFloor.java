@@ -53,6 +53,7 @@ public class UdpFloor {
     }
 
     @Benchmark
+    @Call("DatagramChannel.write and read")
     public void thereAndBack() throws IOException {
         carry(here, there);
         carry(there, here);

@@ -1,16 +1,28 @@
 /**
- * Measures a commit beside the bare disk and network, in one run:
- * {@code mvn -q -Pbench verify -DskipTests -pl benchmarks -am -Dbench.args=--quick}.
+ * Measures commits and reads with JMH, beside the bare disk and network, in one run: {@code benchmarks/bin/jmh}.
  *
- * <p>{@link io.balsa.benchmarks.Main} runs everything and prints one table; each class is also an ordinary JMH
- * benchmark. All groups are three nodes in this one JVM, over real Aeron UDP on loopback, with every commit forced to
- * disk on a majority before it is answered ({@code FORCED}).
+ * <p>{@link io.balsa.benchmarks.Main} prints one table; each class is also an ordinary JMH benchmark. All groups are
+ * three nodes in one JVM, over real Aeron UDP on loopback, with every commit forced to disk on a majority before it is
+ * answered ({@code FORCED}). All calls go to the leader.
  *
  * <pre>
- *   CommitLatency      one command at a time                       SampleTime: percentiles
- *   CommitThroughput   1 to 1024 commands under way                Throughput
- *   LogAppend          one entry appended and forced               beside: the same on a plain file, alone and by three
- *   RoundTrip          one frame there and back                    beside: a plain UDP socket, spinning
+ * CommitLatency      offer, propose and typed submit, one at a time     percentiles
+ * CommitThroughput   the same with 1 to 1,024 commands under way        a second
+ * ReadLatency        typed read, one at a time                          percentiles
+ * ReadThroughput     offerRead and typed read, 64 and 1,024 under way   a second
+ * LogAppend          one entry appended and forced                      beside FileFloor: plain files, one and three
+ * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
+ *
+ * default               without --quick       with --quick                                  JMH's option
+ * benchmarks            all                   commits, reads, the floor of three files      REGEX
+ * parameters            all                   bytes 64, outstanding 1024                    -p
+ * JVMs for each row     3                     1                                             -f
+ * warm-up               5 x 2 s               4 x 2 s                                       -wi, -w
+ * measurement           3 x 3 s               3 x 1 s                                       -i, -r
  * </pre>
+ *
+ * <p>Every option of JMH is passed on. With {@code -v}, {@code -o} or {@code -prof}, JMH's own output precedes the
+ * table. {@code --json FILE} writes JMH's results to a file. Maven runs the same program:
+ * {@code mvn -q -Pbench verify -DskipTests -pl benchmarks -am -Dbench.args=--quick}.
  */
 package io.balsa.benchmarks;

@@ -51,7 +51,7 @@ final class LauncherTest {
     @BeforeEach
     void makeCheckout() throws IOException {
         root = dir.resolve("it's a \"check out\" in $HOME, ünï * `echo`");
-        for (final String file : List.of(BALSA, "mapreduce/bin/mr", "benchmarks/bin/rig",
+        for (final String file : List.of(BALSA, "mapreduce/bin/mr", "benchmarks/bin/rig", "benchmarks/bin/jmh",
             "engine/node/bin/launcher.sh")) {
             Files.createDirectories(root.resolve(file).getParent());
             Files.copy(CHECKOUT.resolve(file), root.resolve(file));
@@ -67,7 +67,7 @@ final class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({BALSA + "," + JAR, "mapreduce/bin/mr,mapreduce/target/mapreduce-1-all.jar",
-        "benchmarks/bin/rig,benchmarks/target/rig/peers/p.jar"})
+        "benchmarks/bin/rig,benchmarks/target/rig/peers/p.jar", "benchmarks/bin/jmh,benchmarks/target/benchmarks.jar"})
     void runsThroughALinkFromAnotherFolderWithTheNewestJdk(String launcher, String product) throws Exception {
         make(product);
         makeJdk("a", "21.0.2");
