@@ -22,14 +22,14 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpLock;
+import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One node of an Aeron Cluster: driver, archive, consensus module and service. As its documentation advises where cores
- * are few: shared threading, and threads that back off, here to at most 50 microseconds.
+ * One node of an Aeron Cluster: driver, archive, consensus module and service. It is set up for few cores: shared
+ * threading, and idle threads that sleep. Threads that spin or yield keep the working ones from the cores.
  */
 final class AeronClusterNode implements Closeable {
     /** A command is preceded by its slot, and a reply is the slot and the count. */
@@ -38,7 +38,12 @@ final class AeronClusterNode implements Closeable {
     /** The leader where the nodes share a JVM, so that the client knows whose driver to use; else they elect one. */
     static final int APPOINTED = 0;
 
-    private static final long LONGEST_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    /** The kernel's timer slack lengthens each sleep to about 50 us. */
+    private static final long SLEEP_NS = 1_000;
+    private static final int MTU_BYTES = 8 << 10;
+    private static final int WINDOW_BYTES = 2 << 20;
+    /** Holds commands of up to 1 MiB. A driver stalls while it allocates the default terms of up to 64 MiB. */
+    private static final int TERM_BYTES = 8 << 20;
     private static final int LOG_SEGMENT_BYTES = 64 << 20;
 
     private final ClusteredMediaDriver driver;
@@ -48,12 +53,6 @@ final class AeronClusterNode implements Closeable {
         final int syncLevel = setting.forced() ? 1 : 0;
         final Path home = setting.home(id);
         final String aeronDirectory = setting.memory(id).toString();
-        final MediaDriver.Context media = new MediaDriver.Context()
-            .aeronDirectoryName(aeronDirectory)
-            .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(idle())
-            .termBufferSparseFile(false)
-            .dirDeleteOnStart(true);
         final Archive.Context archive = new Archive.Context()
             .aeronDirectoryName(aeronDirectory)
             .archiveDir(home.resolve("archive").toFile())
@@ -79,6 +78,7 @@ final class AeronClusterNode implements Closeable {
             .clusterDir(home.resolve("cluster").toFile())
             .ingressChannel("aeron:udp?term-length=64k")
             .isIpcIngressAllowed(true)
+            .logChannel("aeron:udp?term-length=" + TERM_BYTES)
             .replicationChannel("aeron:udp?endpoint=127.0.0.1:0")
             .archiveContext(ownArchive.clone())
             .idleStrategySupplier(AeronClusterNode::idle)
@@ -89,7 +89,7 @@ final class AeronClusterNode implements Closeable {
                 .electionTimeoutNs(TimeUnit.MILLISECONDS.toNanos(300))
                 .electionStatusIntervalNs(TimeUnit.MILLISECONDS.toNanos(50));
         }
-        driver = ClusteredMediaDriver.launch(media, archive, consensus);
+        driver = ClusteredMediaDriver.launch(media(aeronDirectory), archive, consensus);
         container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
             .aeronDirectoryName(aeronDirectory)
             .archiveContext(ownArchive.clone())
@@ -98,8 +98,25 @@ final class AeronClusterNode implements Closeable {
             .idleStrategySupplier(AeronClusterNode::idle));
     }
 
+    /** Describes the media driver of a node or of the client. */
+    static MediaDriver.Context media(String aeronDirectory) {
+        return new MediaDriver.Context()
+            .aeronDirectoryName(aeronDirectory)
+            .threadingMode(ThreadingMode.SHARED)
+            .sharedIdleStrategy(idle())
+            .mtuLength(MTU_BYTES)
+            .ipcMtuLength(MTU_BYTES)
+            .initialWindowLength(WINDOW_BYTES)
+            .socketRcvbufLength(WINDOW_BYTES)
+            .socketSndbufLength(WINDOW_BYTES)
+            .publicationTermBufferLength(TERM_BYTES)
+            .ipcTermBufferLength(TERM_BYTES)
+            .termBufferSparseFile(false)
+            .dirDeleteOnStart(true);
+    }
+
     static IdleStrategy idle() {
-        return new BackoffIdleStrategy(100, 10, 1_000, LONGEST_PARK_NS);
+        return new SleepingIdleStrategy(SLEEP_NS);
     }
 
     /** Where clients find node {@code id}. */

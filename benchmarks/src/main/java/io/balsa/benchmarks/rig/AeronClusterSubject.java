@@ -7,10 +7,10 @@ import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -49,12 +49,7 @@ final class AeronClusterSubject implements Subject {
                 .ingressChannel("aeron:ipc")
                 .egressChannel("aeron:ipc");
         } else {
-            driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(setting.memory().resolve("client").toString())
-                .threadingMode(ThreadingMode.SHARED)
-                .sharedIdleStrategy(AeronClusterNode.idle())
-                .termBufferSparseFile(false)
-                .dirDeleteOnStart(true));
+            driver = MediaDriver.launch(AeronClusterNode.media(setting.memory().resolve("client").toString()));
             context.aeronDirectoryName(driver.aeronDirectoryName())
                 .ingressChannel("aeron:udp")
                 .ingressEndpoints(Ports.forAll(id -> id + "=" + AeronClusterNode.ingress(id), ","))
@@ -77,6 +72,11 @@ final class AeronClusterSubject implements Subject {
     @Override
     public boolean isPolled() {
         return true;
+    }
+
+    @Override
+    public IdleStrategy polling() {
+        return AeronClusterNode.idle();
     }
 
     @Override

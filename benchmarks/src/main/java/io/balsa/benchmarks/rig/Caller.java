@@ -4,7 +4,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import org.HdrHistogram.Histogram;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
@@ -14,7 +13,7 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  *
  * <p>With all slots under way it sleeps until half of them are answered, as a service with one connection does, so that
  * being woken costs once for a group of answers; where each slot is a connection, until one is answered. Where answers
- * come only by polling, it polls, backing off to 50 us.
+ * come only by polling, it polls, and waits as {@link Subject#polling} says.
  */
 final class Caller implements Answers {
     /** So many operations may be under way at once. */
@@ -32,7 +31,7 @@ final class Caller implements Answers {
     private final Slot[] slots = new Slot[MOST_OUTSTANDING];
     private final ManyToOneConcurrentArrayQueue<Slot> answered = new ManyToOneConcurrentArrayQueue<>(MOST_OUTSTANDING);
     private final Slot[] free = new Slot[MOST_OUTSTANDING];
-    private final IdleStrategy polling = new BackoffIdleStrategy(100, 10, 1_000, 50_000);
+    private final IdleStrategy polling;
     private final Histogram latencies = new Histogram(LONGEST_NS, 3);
     private final Thread thread = Thread.currentThread();
     private int freeCount;
@@ -46,6 +45,7 @@ final class Caller implements Answers {
     /** Operations are handed over by the thread that makes the caller. */
     Caller(Subject subject) {
         this.subject = subject;
+        polling = subject.polling();
         for (int number = 0; number < slots.length; number++) {
             slots[number] = new Slot(number);
         }

@@ -90,6 +90,11 @@ record Cell(Map<String, String> values) {
         return new Cell(all);
     }
 
+    /** And these figures. */
+    Cell with(Map<String, Double> figures) {
+        return of(values, figures);
+    }
+
     private static void number(Map<String, String> values, String name, double value) {
         values.put(name, String.format(Locale.ROOT, "%.3f", value));
     }

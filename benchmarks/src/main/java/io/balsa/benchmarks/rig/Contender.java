@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.Closeable;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,12 +18,15 @@ enum Contender {
     TCP("one TCP stream", "from host to host, without a disk; its small write is the round trip; hosts only"),
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
-    JGROUPS("jgroups-raft 1.1.4", "TCP, file log, log_use_fsync as said, no snapshots; else as shipped"),
+    JGROUPS("jgroups-raft 1.1.4", "TCP with tcp_nodelay, no bundler, no thread pool, credits of 10 MB; file log, "
+        + "log_use_fsync as said, a cache of 16,384 entries, no snapshots"),
     AERON("Aeron Cluster 1.51.0", "archive and consensus module at file sync level 1 (memory: 0), SHARED threading, "
-        + "idle backs off to 50 us, ingress and egress by IPC in one JVM and by UDP between processes"),
-    SOFAJRAFT("SOFAJRaft 1.4.1", "segment log, sync and syncMeta as said, replicator pipeline, ReadIndex"),
-    RATIS("Ratis 3.3.0", "Netty in one JVM, gRPC between processes, synchronous flush (memory: unsafe flush), "
-        + "linearizable reads; its client goes over the network in one JVM too"),
+        + "idle threads sleep, MTU 8 KiB, window 2 MiB, ingress and egress by IPC in one JVM and by UDP between "
+        + "processes"),
+    SOFAJRAFT("SOFAJRaft 1.4.1", "RocksDB log (hosts: segment log), sync and syncMeta as said, replicator pipeline, "
+        + "ReadIndex"),
+    RATIS("Ratis 3.3.0", "Netty, synchronous flush (memory: unsafe flush) of up to 1,024 entries, no metadata entries, "
+        + "called in the leader's process; without writes its reads ask no follower, so they never count as best"),
     ETCD("etcd", "as installed, one gRPC connection to the leader (sockets: one for each operation under way); always "
         + "processes, always forced"),
     REDIS("redis-server", "alone, not replicated, appendfsync always; sockets only");
@@ -59,12 +61,16 @@ enum Contender {
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
     boolean hasMembers() {
-        return this == BALSA || this == SEALED || this == JGROUPS || this == SOFAJRAFT;
+        return this == BALSA || this == SEALED || this == JGROUPS || this == SOFAJRAFT || this == RATIS;
     }
 
     boolean hasReads() {
-        return this == BALSA || this == SEALED || this == SOFAJRAFT || this == RATIS || this == ETCD
-            || this == REDIS;
+        return !isFloor() && this != AERON;
+    }
+
+    /** Ratis asks its followers once for each commit index, so that its reads here wait for no other node. */
+    boolean confirmsReads() {
+        return this != RATIS;
     }
 
     /** Whether it answers a PING. */
@@ -139,9 +145,8 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, SEALED, JGROUPS, SOFAJRAFT -> new GateSubject(nodes, false);
+            case BALSA, SEALED, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
-            case RATIS -> new RatisSubject(nodes, layout);
             case ETCD -> new EtcdSubject(nodes, false);
             case REDIS -> throw new IllegalArgumentException(this + " is measured at its socket");
             case FILES, UDP, TCP -> throw new IllegalArgumentException(this + " is a floor, not a system");
@@ -159,17 +164,17 @@ enum Contender {
             case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED);
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
-            case AERON, RATIS, ETCD, REDIS, FILES, UDP, TCP ->
+            case RATIS -> new RatisMember(id, setting, answers);
+            case AERON, ETCD, REDIS, FILES, UDP, TCP ->
                 throw new IllegalArgumentException(this + " has its own client");
         };
     }
 
     /** Starts a node of one of the others. */
-    Closeable node(int id, Setting setting, Layout layout) throws IOException {
+    Closeable node(int id, Setting setting, Layout layout) {
         return switch (this) {
             case AERON -> new AeronClusterNode(id, setting, layout);
-            case RATIS -> new RatisNode(id, setting, layout);
-            case BALSA, SEALED, JGROUPS, SOFAJRAFT, ETCD, REDIS, FILES, UDP, TCP ->
+            case BALSA, SEALED, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FILES, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * How a caller in another process reaches a {@link Member}: one TCP connection, requests and answers in any order. The
- * thread that serves it polls and backs off to 50 us, as the agents of Aeron Cluster do; without a caller it sleeps.
+ * thread that serves it polls and backs off to 50 us; without a caller it sleeps.
  *
  * <pre>
  *   request: int length of what follows | byte kind | int slot | command (of a WRITE)

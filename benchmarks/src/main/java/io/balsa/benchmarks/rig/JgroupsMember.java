@@ -14,14 +14,15 @@ import org.jgroups.raft.StateMachine;
 
 /**
  * A node of jgroups-raft over TCP with its file log. The log is not cut by snapshots while it is measured, as with the
- * others; all else is the stack that the project ships, on TCP.
+ * others. The transport follows JGroups's tcp-low-latency.xml, the credits its tcp.xml, and the rest the project's own
+ * raft.xml. The log's cache holds all entries under way, so that applying them reads no file.
  */
 final class JgroupsMember implements Member {
     @SuppressWarnings("InlineFormatString") // it is longer than the method that uses it
     private static final String STACK = """
         <config xmlns="urn:org:jgroups">
           <TCP bind_addr="127.0.0.1" bind_port="%1$d" port_range="0" diag.enabled="false"
-               thread_pool.min_threads="2" thread_pool.max_threads="100" thread_pool.keep_alive_time="5000"/>
+               tcp_nodelay="true" %11$s/>
           <TCPPING initial_hosts="%2$s" port_range="0"/>
           <MERGE3 max_interval="2000" min_interval="500"/>
           <FD_SOCK2/>
@@ -31,16 +32,21 @@ final class JgroupsMember implements Member {
           <UNICAST3 xmit_interval="500" conn_expiry_timeout="0"/>
           <pbcast.STABLE desired_avg_gossip="50000" max_bytes="4M"/>
           <raft.NO_DUPES/>
-          <pbcast.GMS print_local_addr="false" join_timeout="500"/>
-          <UFC max_credits="2M" min_threshold="0.4"/>
-          <MFC max_credits="2M" min_threshold="0.4"/>
+          <pbcast.GMS print_local_addr="false" join_timeout="500" view_ack_collection_timeout="100"/>
+          <UFC max_credits="10M" min_threshold="0.4"/>
+          <MFC max_credits="10M" min_threshold="0.4"/>
           <FRAG4 frag_size="60K"/>
           <raft.ELECTION vote_timeout="%9$d"/>
-          <raft.RAFT members="A,B,C" raft_id="%3$s" log_dir="%4$s" log_use_fsync="%5$s" max_log_size="%10$d"/>
+          <raft.RAFT members="A,B,C" raft_id="%3$s" log_dir="%4$s" log_use_fsync="%5$s" max_log_size="%10$d"
+                     max_log_cache_size="16384"/>
           <raft.REDIRECT/>
         </config>
         """;
+    /** Left out where leaders are killed: with these, the group took no write for a minute after a kill. */
+    private static final String LOW_LATENCY = "bundler_type=\"no-bundler\" thread_pool.enabled=\"false\"";
     private static final long NEVER_CUT = 1L << 40;
+    /** Reads reach the state machine as commands do; this one is shorter than any key. */
+    private static final byte[] QUERY = new byte[1];
 
     private final Answers answers;
     private final RaftHandle handle;
@@ -50,7 +56,8 @@ final class JgroupsMember implements Member {
         final boolean soon = setting.shortTimeouts();
         final String stack = String.format(Locale.ROOT, STACK, Ports.of(id, 0),
             Ports.forAll(member -> "127.0.0.1[" + Ports.of(member, 0) + ']', ","), name(id), setting.dir(),
-            setting.forced(), soon ? 300 : 40_000, soon ? 50 : 8_000, soon ? 150 : 1_500, soon ? 150 : 600, NEVER_CUT);
+            setting.forced(), soon ? 300 : 40_000, soon ? 50 : 8_000, soon ? 150 : 1_500, soon ? 150 : 600, NEVER_CUT,
+            soon ? "" : LOW_LATENCY);
         final JChannel channel = new JChannel(new ByteArrayInputStream(stack.getBytes(StandardCharsets.UTF_8)));
         channel.setName(name(id));
         handle = new RaftHandle(channel, new Replica());
@@ -68,14 +75,22 @@ final class JgroupsMember implements Member {
 
     @Override
     public boolean propose(int slot, Command command) throws Exception {
-        final CompletableFuture<byte[]> unused =
-            handle.setAsync(command.bytes(), 0, command.bytes().length).whenComplete((reply, failure) -> {
-                if (failure == null) {
-                    answers.done(slot);
-                } else {
-                    answers.failed(slot, failure.toString());
-                }
-            });
+        return answer(slot, handle.setAsync(command.bytes(), 0, command.bytes().length));
+    }
+
+    @Override
+    public boolean read(int slot) throws Exception {
+        return answer(slot, handle.getAsync(QUERY, 0, QUERY.length));
+    }
+
+    private boolean answer(int slot, CompletableFuture<byte[]> call) {
+        final CompletableFuture<byte[]> unused = call.whenComplete((reply, failure) -> {
+            if (failure == null) {
+                answers.done(slot);
+            } else {
+                answers.failed(slot, failure.toString());
+            }
+        });
         return true;
     }
 
@@ -90,7 +105,8 @@ final class JgroupsMember implements Member {
 
         @Override
         public byte[] apply(byte[] data, int offset, int length, boolean serializeResponse) {
-            return ByteBuffer.allocate(Long.BYTES).putLong(0, map.put(data, offset, length)).array();
+            final long reply = length == QUERY.length ? 0 : map.put(data, offset, length);
+            return ByteBuffer.allocate(Long.BYTES).putLong(0, reply).array();
         }
 
         @Override

@@ -1,8 +1,13 @@
 package io.balsa.benchmarks.rig;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -18,7 +23,7 @@ import org.HdrHistogram.Histogram;
  * and again; a line on standard output for each figure. {@link Rig} starts it.
  */
 final class Measure {
-    private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int RECOVERY_SECONDS = 5;
     private static final int IDLE_SECONDS = 8;
     private static final int WARM_WIDTH = 64;
@@ -26,6 +31,8 @@ final class Measure {
     private final Contender contender;
     private final Plan plan;
     private final Setting setting;
+    /** The figures of the last warm-up. */
+    private Map<String, Double> warmed = Map.of();
 
     private Measure(Contender contender, Plan plan, Setting setting) {
         this.contender = contender;
@@ -74,10 +81,12 @@ final class Measure {
         final Subject subject = contender.subject(plan.layout(), setting);
         final Caller caller = new Caller(subject);
         start(subject, caller);
-        final Caller.Operation anyWrite = caller.writes(Command.all(plan.sizes().getFirst()));
-        caller.closedLoop(anyWrite, WARM_WIDTH, plan.warmNs(plan.layout()));
-        for (int bytes : plan.sizes()) {
-            final Caller.Operation write = caller.writes(Command.all(bytes));
+        final List<Caller.Operation> writes =
+            plan.sizes().stream().map(bytes -> caller.writes(Command.all(bytes))).toList();
+        warmUp(caller, writes);
+        for (int size = 0; size < writes.size(); size++) {
+            final int bytes = plan.sizes().get(size);
+            final Caller.Operation write = writes.get(size);
             for (int width : plan.outstanding()) {
                 measure(subject, Cell.Kind.WRITE, bytes, width, ns -> caller.closedLoop(write, width, ns));
             }
@@ -87,18 +96,10 @@ final class Measure {
         }
         final boolean sockets = plan.layout() == Layout.SOCKETS;
         if ((plan.reads() || sockets) && contender.hasReads()) {
-            warmUp(caller, subject::read);
-            for (int width : plan.outstanding()) {
-                measure(subject, Cell.Kind.READ, plan.sizes().getFirst(), width,
-                    ns -> caller.closedLoop(subject::read, width, ns));
-            }
+            warmAndMeasure(subject, caller, Cell.Kind.READ, subject::read);
         }
         if (sockets && contender.hasPing()) {
-            warmUp(caller, subject::ping);
-            for (int width : plan.outstanding()) {
-                measure(subject, Cell.Kind.PING, plan.sizes().getFirst(), width,
-                    ns -> caller.closedLoop(subject::ping, width, ns));
-            }
+            warmAndMeasure(subject, caller, Cell.Kind.PING, subject::ping);
         }
         if (sockets) {
             idle(subject);
@@ -106,11 +107,25 @@ final class Measure {
         closeWithin(subject, 5);
     }
 
-    /** Servers have to get used to each kind of operation. */
-    private void warmUp(Caller caller, Caller.Operation operation) throws Exception {
-        if (plan.layout() == Layout.SOCKETS) {
-            caller.closedLoop(operation, WARM_WIDTH, plan.warmNs());
+    private void warmAndMeasure(Subject subject, Caller caller, Cell.Kind kind, Caller.Operation operation)
+        throws Exception {
+        warmUp(caller, List.of(operation));
+        for (int width : plan.outstanding()) {
+            measure(subject, kind, plan.sizes().getFirst(), width, ns -> caller.closedLoop(operation, width, ns));
         }
+    }
+
+    /** Adds a wide load to those of the plan, since a narrow one alone makes too few calls for the compiler. */
+    private void warmUp(Caller caller, List<Caller.Operation> operations) throws Exception {
+        final Set<Integer> widths = new TreeSet<>(plan.outstanding());
+        widths.add(WARM_WIDTH);
+        final List<Load> loads = new ArrayList<>();
+        for (Caller.Operation operation : operations) {
+            widths.forEach(width -> loads.add(ns -> caller.closedLoop(operation, width, ns)));
+        }
+        final WarmUp warmUp = new WarmUp(plan.warmNs(plan.layout()), plan.warmCapNs(plan.layout()));
+        warmUp.run(loads);
+        warmed = warmUp.figures();
     }
 
     private void idle(Subject subject) throws InterruptedException {
@@ -130,10 +145,6 @@ final class Measure {
         print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.START, bytes, 1), (firstNs - startNs) / 1e6));
     }
 
-    private interface Load {
-        Histogram run(long ns) throws Exception;
-    }
-
     private void measure(Subject subject, Cell.Kind kind, int bytes, int amount, Load load) throws Exception {
         load.run(SETTLE_NS);
         subject.restartStages();
@@ -142,7 +153,7 @@ final class Measure {
         final Histogram latencies = load.run(plan.measureNs());
         final Machine after = Machine.now();
         print(Cell.of(Cell.circumstances(contender, plan, kind, bytes, amount), latencies, before, after,
-            subject.otherCpuNs() - otherNs).with(subject.stages()));
+            subject.otherCpuNs() - otherNs).with(subject.stages()).with(warmed));
     }
 
     private void failovers() throws Exception {

@@ -12,7 +12,7 @@ interface Member extends AutoCloseable {
     boolean propose(int slot, Command command) throws Exception;
 
     /** See {@link Subject#read}. */
-    default boolean read(int slot) {
+    default boolean read(int slot) throws Exception {
         throw new UnsupportedOperationException("no linearizable reads here");
     }
 

@@ -33,7 +33,7 @@ final class MembersInJvm implements Subject {
     }
 
     @Override
-    public boolean read(int slot) {
+    public boolean read(int slot) throws Exception {
         return leader.read(slot);
     }
 

@@ -25,7 +25,8 @@ import io.balsa.benchmarks.hosts.Link;
  * @param reads       whether linearizable reads are measured as well
  * @param kills       how often the leader is killed; 0: never
  * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
- * @param warmNs      warm-up of each process; three times that where the nodes are processes, which warm up apart
+ * @param warmNs      the shortest warm-up; three times that where the nodes are processes, which warm up apart
+ * @param warmCapNs   the time after which a warm-up ends although the system is not steady; likewise
  * @param measureNs   how long each figure is measured
  * @param dir         where the nodes' data goes
  * @param out         where the results go: this with an ending
@@ -34,11 +35,11 @@ import io.balsa.benchmarks.hosts.Link;
  */
 record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
             List<Boolean> durable, List<Integer> rates, boolean reads, int kills, int repeats, long warmNs,
-            long measureNs, Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
+            long warmCapNs, long measureNs, Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
     static final String USAGE = """
         rig [--quick | --full] [--systems a,b] [--outstanding 1,64] [--size 64,1024] [--layout jvm,processes,sockets]
             [--durability forced,memory] [--rates 1000,20000] [--reads yes|no] [--kills N] [--repeats N]
-            [--warmup SECONDS] [--seconds SECONDS] [--dir DIR] [--out PATH] [--jvm "OPTIONS"]
+            [--warmup SECONDS] [--warmup-cap SECONDS] [--seconds SECONDS] [--dir DIR] [--out PATH] [--jvm "OPTIONS"]
         rig --layout hosts [--link lan,zones,regions20,regions80,narrow,lossy,100mbit+20ms+1%+256kib]
             [--systems tcp,sealed,balsa,etcd,sofajraft] [--measures small,large,pipelined,down,snapshot]
             [--rmem-max machine,212992] [--tcp cubic|bbr] [--large BYTES] [--state BYTES] [--repeats N] ...""";
@@ -85,6 +86,10 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         return layout == Layout.JVM ? warmNs : 3 * warmNs;
     }
 
+    long warmCapNs(Layout layout) {
+        return layout == Layout.JVM ? warmCapNs : 3 * warmCapNs;
+    }
+
     /** A median needs fewer writes than a rate does, and a 99th percentile needs more. */
     long measureNs(Trial trial) {
         return switch (trial) {
@@ -102,7 +107,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
     private static final class Parser {
         private static final List<String> ONLY_HOSTS =
             List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
-        private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads");
+        private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap");
 
         private final Set<String> given = new TreeSet<>();
         private List<Contender> systems = Arrays.stream(Contender.values()).filter(any -> any != Contender.TCP)
@@ -116,6 +121,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         private int kills;
         private int repeats = 5;
         private double warm = 4;
+        private double warmCap = 60;
         private double seconds = 3;
         private Path dir = Path.of(System.getProperty("rig.dir", "."));
         private Path out = dir.resolveSibling("report");
@@ -130,8 +136,12 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         void quick() {
             outstanding = List.of(1, 64, 1024);
             repeats = 3;
-            warm = 3;
-            seconds = 2;
+            warm = 2;
+            warmCap = 20;
+            seconds = 1.5;
+            if (!given.contains("--systems")) {
+                systems = systems.stream().filter(system -> system != Contender.SEALED).toList();
+            }
         }
 
         void full() {
@@ -158,6 +168,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 case "--kills" -> kills = Integer.parseInt(value);
                 case "--repeats" -> repeats = Integer.parseInt(value);
                 case "--warmup" -> warm = Double.parseDouble(value);
+                case "--warmup-cap" -> warmCap = Double.parseDouble(value);
                 case "--seconds" -> seconds = Double.parseDouble(value);
                 case "--dir" -> dir = Path.of(value);
                 case "--out" -> out = Path.of(value);
@@ -182,7 +193,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 fitToHosts();
             }
             return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, kills, repeats, nanos(warm),
-                nanos(seconds), dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions,
+                nanos(warmCap), nanos(seconds), dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions,
                 new HostsPlan(links, trials, rmemMax, tcp, largeBytes, stateBytes));
         }
 

@@ -27,6 +27,7 @@ final class Report {
     void print(PrintStream out, String surroundings) {
         out.println(surroundings);
         if (plan.layout() == Layout.HOSTS) {
+            out.println(Calls.line(plan.systems(), Layout.HOSTS, Cell.Kind.WRITE));
             new HostsReport(plan, results).print(out);
         }
         for (Layout layout : Layout.values()) {
@@ -51,12 +52,13 @@ final class Report {
         if (!results.any(topic::covers)) {
             return;
         }
-        out.printf("%n%s%n%n", topic.title());
+        out.printf("%n%s%n", topic.title());
+        printCalls(out, topic);
         out.printf("| system | %s | ops/s (min-max) | p50 us (min-max) | p99 us (min-max) | p50 : floor "
             + "| p50 : best peer | p99 : best peer | ops/s : best peer | cpu us/op | flushes/s "
-            + "| others' cpu, steal |%n",
+            + "| others' cpu, steal | warm-up s |%n",
             topic.kind() == Cell.Kind.RATE ? "a second" : "outstanding");
-        out.println("|---|---|---|---|---|---|---|---|---|---|---|---|");
+        out.println("|---".repeat(13) + '|');
         for (int load : loads) {
             for (Contender system : plan.systems()) {
                 final double[] ops = results.values(topic, system, load, "opsPerSecond");
@@ -73,7 +75,7 @@ final class Report {
     private void printLoad(PrintStream out, Topic topic, Contender system, int load, double[] ops) {
         final double[] p50 = results.values(topic, system, load, "p50us");
         final double[] p99 = results.values(topic, system, load, "p99us");
-        out.printf(Locale.ROOT, "| %s | %,d | %s | %s | %s | %s | %s | %s | %s | %.1f | %,.0f | %.2f, %.2f |%n",
+        out.printf(Locale.ROOT, "| %s | %,d | %s | %s | %s | %s | %s | %s | %s | %.1f | %,.0f | %.2f, %.2f | %s |%n",
             system.label(), load, spread(ops, "%,.0f"), spread(p50, "%,.0f"), spread(p99, "%,.0f"),
             ratio(p50, results.floor(topic)), ratio(p50, results.leastOfPeers(topic, load, "p50us")),
             ratio(p99, results.leastOfPeers(topic, load, "p99us")),
@@ -81,7 +83,27 @@ final class Report {
             Results.median(results.values(topic, system, load, "cpuUsPerOp")),
             Results.median(results.values(topic, system, load, "flushesPerSecond")),
             most(results.values(topic, system, load, "othersCpu")),
-            most(results.values(topic, system, load, "steal")));
+            most(results.values(topic, system, load, "steal")), warmUp(topic, system, load));
+    }
+
+    private void printCalls(PrintStream out, Topic topic) {
+        final List<Contender> measured = plan.systems().stream().filter(system -> !system.isFloor()
+            && results.any(cell -> topic.covers(cell) && cell.is("system", system))).toList();
+        if (!measured.isEmpty()) {
+            out.println(Calls.line(measured, topic.layout(), topic.kind()));
+        }
+        out.println();
+    }
+
+    /** Gives the median length, and counts the starts that reached the cap before they were steady. */
+    private String warmUp(Topic topic, Contender system, int load) {
+        final double[] seconds = results.values(topic, system, load, "warmSeconds");
+        if (seconds.length == 0) {
+            return "";
+        }
+        final long capped = Arrays.stream(results.values(topic, system, load, "steady")).filter(is -> is == 0).count();
+        return String.format(Locale.ROOT, "%.0f", Results.median(seconds))
+            + (capped == 0 ? "" : ", " + capped + " of " + seconds.length + " not steady");
     }
 
     private void printStages(PrintStream out, Topic topic) {

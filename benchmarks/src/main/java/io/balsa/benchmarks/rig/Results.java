@@ -79,6 +79,7 @@ record Results(List<Cell> cells) {
 
     private DoubleStream peers(Topic topic, int load, String name) {
         return Arrays.stream(Contender.values()).filter(Contender::isPeer)
+            .filter(peer -> topic.kind() != Cell.Kind.READ || peer.confirmsReads())
             .map(peer -> medianOf(topic, peer, load, name)).flatMapToDouble(OptionalDouble::stream);
     }
 

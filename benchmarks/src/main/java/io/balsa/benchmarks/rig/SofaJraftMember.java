@@ -28,7 +28,7 @@ import com.alipay.sofa.jraft.storage.log.RocksDBSegmentLogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 
-/** A node of SOFAJRaft: segment log, pipelined replication, ReadIndex reads; larger buffers between hosts. */
+/** A node of SOFAJRaft: pipelined replication, ReadIndex reads; between hosts, the segment log and larger buffers. */
 final class SofaJraftMember implements Member {
     private static final byte[] NO_CONTEXT = new byte[0];
     private static final String SNAPSHOT_FILE = "map";
@@ -70,7 +70,9 @@ final class SofaJraftMember implements Member {
         options.setLogUri(setting.home(id).resolve("log").toString());
         options.setRaftMetaUri(setting.home(id).resolve("meta").toString());
         options.setDisableCli(true);
-        options.setServiceFactory(new SegmentLog());
+        if (Ports.ON_HOSTS) { // the segment log differs from RocksDB alone only for entries of 4 KiB or more
+            options.setServiceFactory(new SegmentLog());
+        }
         final RaftOptions raft = options.getRaftOptions();
         raft.setSync(setting.forced());
         raft.setSyncMeta(setting.forced());

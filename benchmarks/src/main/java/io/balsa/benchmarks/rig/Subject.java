@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 
 import io.balsa.raft.RaftStatus;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * What is measured: a small replicated map on three nodes, driven by one caller. Operations under way are told apart by
@@ -39,6 +41,11 @@ interface Subject extends AutoCloseable {
     /** Whether answers come only while the caller calls {@link #poll()}; else the caller may sleep. */
     default boolean isPolled() {
         return false;
+    }
+
+    /** How the caller waits between polls that find nothing. */
+    default IdleStrategy polling() {
+        return new BackoffIdleStrategy(100, 10, 1_000, 50_000);
     }
 
     /** Sends what was handed over, takes what answers there are; returns how much was done. */

@@ -15,17 +15,24 @@
  * --kills         how often the leader gets SIGKILL                               0
  * --repeats       fresh starts of each system                                     5
  * --seconds       for each figure                                                 3
- * --warmup        seconds at 64 outstanding; three times that for processes       4
+ * --warmup        least seconds of warm-up; three times that for processes        4
+ * --warmup-cap    most seconds of warm-up; likewise                               60
  * --dir, --out    the nodes' data; the JSON and SVG files                         in benchmarks/target/rig
  * --jvm           more options for the measured JVMs, which have 1 GiB of heap
+ * --quick         outstanding 1,64,1024, 3 repeats, 1.5 seconds, a warm-up of
+ *                 2 to 20 seconds, and sealed only where --systems names it
  * </pre>
  *
  * <h2>Method</h2>
  * <ul>
+ * <li>Each start warms up in rounds of a second, which run all its sizes and closed loops. It is steady when the median
+ * rate of three rounds is at most 5 % above that of the three before, and the measuring JVM compiled for at most 15 %
+ * of the time. For nodes in other processes, the rate alone tells. Reads and PING warm up again. The last column gives
+ * the length, and counts the starts that reached the cap first: their figures may be too low.
  * <li>Latency runs from just before an operation is submitted to its reply. In an open loop it runs from when the
  * operation was due, so a pause counts for every operation that it delays.
  * <li>With all operations under way, the caller sleeps until half are answered. Where replies must be polled, it backs
- * off to 50 us.
+ * off to 50 us; for Aeron Cluster it sleeps as the agents do.
  * <li>The floor is a write and {@code fdatasync} on three files at once, plus a UDP round trip on loopback. For reads
  * and for memory durability it is the round trip alone.
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and
@@ -37,22 +44,38 @@
  * </ul>
  *
  * <h2>The peers</h2>
+ * Each has the settings, among those that it offers, that measured best on two cores. None weakens durability. Balsa
+ * has its defaults, and its calls are {@code RaftNode.offer} and {@code offerRead}. Each table names its calls.
  * <ul>
- * <li>jgroups-raft 1.1.4: TCP, file log, {@code log_use_fsync}, no snapshots, FD_SOCK2 and FD_ALL3.
- * <li>Aeron Cluster 1.51.0: file sync level 1, shared threading, back-off to 50 us. In one JVM node 0 is the appointed
- * leader and the caller uses IPC; between processes it uses UDP.
- * <li>SOFAJRaft 1.4.1: segment log, {@code sync} and {@code syncMeta}, pipelined replication, ReadIndex, Netty 4.2.
- * <li>Ratis 3.3.0: Netty in one JVM and gRPC between processes, each the faster there; synchronous flush; one
- * asynchronous client. Its throughput hardly grows with the load here, for an unknown reason.
+ * <li>jgroups-raft 1.1.4, {@code RaftHandle.setAsync} and {@code getAsync}: TCP with {@code tcp_nodelay},
+ * {@code no-bundler} and no thread pool; credits of 10 MB; file log with {@code log_use_fsync} and a cache of 16,384
+ * entries; no snapshots; FD_SOCK2 and FD_ALL3. The bundlers {@code transfer-queue} and {@code sender-sends} are slower.
+ * For failover it keeps its default bundler and thread pool, without which it took no write after a kill.
+ * Without the pool its start is slower.
+ * <li>Aeron Cluster 1.51.0, {@code AeronCluster.offer}: file sync level 1; shared threading;
+ * {@code SleepingIdleStrategy} of 1 us for all agents and the caller; MTU of 8 KiB; window and socket buffers of 2 MiB;
+ * terms of 8 MiB. Backing off and a dedicated archive are slower on two cores; with a core for each agent, spinning
+ * may be faster. In one JVM node 0 is the appointed leader and the caller uses IPC; between processes it uses UDP.
+ * <li>SOFAJRaft 1.4.1, {@code Node.apply} and {@code readIndex}: RocksDB log, {@code sync} and {@code syncMeta},
+ * pipelined replication, Netty 4.2. The segment log and a larger {@code applyBatch} gain nothing up to 1 KiB.
+ * <li>Ratis 3.3.0, {@code submitClientRequestAsync} of the group's division: Netty, which is faster than gRPC here;
+ * synchronous flush with {@code force.sync.num} 1,024; no log entries for the commit index; segments of 8 MB, two of
+ * them cached; a retry cache of 1 s; a snapshot every 100,000 entries, which frees the log's index in the heap.
+ * The rig calls it in the leader's process, because
+ * {@code NettyRpcService} waits for the reply to one request before it reads the connection's next. Through one
+ * {@code RaftClient}, the rate is therefore that of one command at a time, whatever the load. Its reads are
+ * {@code LINEARIZABLE}, but {@code ReadIndexHeartbeats} asks the followers only once for each commit index: the table
+ * of reads shows it, and never takes it for the best peer.
  * <li>etcd, from the PATH or {@code ETCD}: {@code Put} and linearizable {@code Range} over gRPC at the leader.
  * <li>redis-server: one process, {@code appendfsync always}, no snapshots.
  * </ul>
  *
  * <p>With memory durability the peers force nothing, while Balsa forces after replying. As processes, Balsa,
- * jgroups-raft and SOFAJRaft stand behind the same TCP {@code Gate}.
+ * jgroups-raft, SOFAJRaft and Ratis stand behind the same TCP {@code Gate}.
  *
  * <p>For failover, timeouts are 150 to 300 ms or the nearest that works: jgroups-raft has 300 for FD_ALL3 and 150 for
- * votes, Aeron Cluster 300, and etcd heartbeats of 30. All other runs use the default timeouts.
+ * votes, Aeron Cluster 300, and etcd heartbeats of 30. All other runs use the default timeouts, except that Ratis
+ * gets 1 to 2 s.
  *
  * <h2>Between hosts</h2>
  * {@code rig --layout hosts} puts each node into a network namespace. {@link io.balsa.benchmarks.hosts} describes the
@@ -97,8 +120,9 @@
  * gives the reason, and a new group goes on. The second failure ends that measure on that link.
  * <li>Where the cores of nodes, link and caller add up to the machine's, they set the limit. All nodes also share one
  * disk, which {@code --dir /dev/shm/rig} takes out.
- * <li>Balsa has its defaults. etcd gets {@code --pre-vote}; SOFAJRaft gets write buffers of 64 MiB and snapshot pieces
- * of 8 MiB. Only the groups of the measure snapshot are set to take snapshots and to drop their logs.
+ * <li>Balsa has its defaults. etcd gets {@code --pre-vote}; SOFAJRaft gets its segment log, write buffers of 64 MiB and
+ * snapshot pieces of 8 MiB.
+ * <li>Only the groups of the measure snapshot are set to take snapshots and to drop their logs.
  * </ul>
  */
 package io.balsa.benchmarks.rig;

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-
 import javax.xml.parsers.DocumentBuilderFactory;
 
 import io.balsa.benchmarks.rig.Results.Topic;
@@ -55,11 +55,46 @@ final class ReportTest {
         assertEquals(2_000, results.mostOfPeers(DURABLE, 1, "opsPerSecond").orElseThrow());
         assertTrue(results.leastOfPeers(DURABLE, 64, "p50us").isEmpty(), "no peer was measured there");
 
+        final String text = printed(plan, results);
+        assertTrue(text.contains(
+            "| Balsa | 1 | **4,000** (3,999-4,001) | **240** (239-241) | **1** (1-1) | 1.50 | 0.50 | 1.00 | 2.00 |"),
+            text);
+    }
+
+    @Test
+    void aTableNamesTheCallsOfTheSystemsThatItHolds() {
+        final Plan plan = Plan.parse(List.of("--size", "64"));
+        final String text = printed(plan, measured(plan));
+        assertTrue(text.contains("calls measured: Balsa: RaftNode.offer; jgroups-raft 1.1.4: RaftHandle.setAsync; "
+            + "Aeron Cluster 1.51.0: AeronCluster.offer and pollEgress\n"), text);
+        assertEquals("calls measured: Balsa: GET; etcd: Range over gRPC",
+            Calls.line(List.of(Contender.BALSA, Contender.ETCD), Layout.SOCKETS, Cell.Kind.READ));
+    }
+
+    @Test
+    void aRowCountsTheStartsThatWereNotSteady() {
+        final Plan plan = Plan.parse(List.of("--size", "64"));
+        final Cell cell = cell(plan, Contender.RATIS, 1, 1_000, 900);
+        final Cell steady = cell.with(Map.of("warmSeconds", 12.0, "steady", 1.0));
+        final Cell capped = cell.with(Map.of("warmSeconds", 20.0, "steady", 0.0));
+        assertTrue(printed(plan, new Results(List.of(steady, capped, steady))).contains("| 12, 1 of 3 not steady |"));
+        assertTrue(printed(plan, new Results(List.of(steady))).contains("| 12 |\n"));
+    }
+
+    @Test
+    void readsThatAskNoFollowerAreNotTheBestPeer() {
+        final Plan plan = Plan.parse(List.of());
+        final Results reads = new Results(List.of(
+            Cell.of(Cell.circumstances(Contender.RATIS, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 10.0)),
+            Cell.of(Cell.circumstances(Contender.SOFAJRAFT, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 200.0))));
+        assertEquals(200,
+            reads.leastOfPeers(new Topic(Layout.JVM, true, Cell.Kind.READ, 64), 1, "p50us").orElseThrow());
+    }
+
+    private static String printed(Plan plan, Results results) {
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         new Report(plan, results).print(new PrintStream(text, true, StandardCharsets.UTF_8), "here");
-        assertTrue(text.toString(StandardCharsets.UTF_8).contains(
-            "| Balsa | 1 | **4,000** (3,999-4,001) | **240** (239-241) | **1** (1-1) | 1.50 | 0.50 | 1.00 | 2.00 |"),
-            text.toString(StandardCharsets.UTF_8));
+        return text.toString(StandardCharsets.UTF_8);
     }
 
     @Test
@@ -84,6 +119,13 @@ final class ReportTest {
         assertThrows(IllegalArgumentException.class, () -> Plan.parse(List.of("--systems", "balsa,raft")));
         assertThrows(IllegalArgumentException.class, () -> Plan.parse(List.of("--layout", "threads")));
         assertThrows(IllegalArgumentException.class, () -> Plan.parse(List.of("--repeats")));
+    }
+
+    @Test
+    void aQuickRunHasTheSealedGroupOnlyWhenItIsNamed() {
+        assertFalse(Plan.parse(List.of("--quick")).systems().contains(Contender.SEALED));
+        assertEquals(List.of(Contender.SEALED), Plan.parse(List.of("--systems", "sealed", "--quick")).systems());
+        assertEquals(List.of(Contender.SEALED), Plan.parse(List.of("--quick", "--systems", "sealed")).systems());
     }
 
     @Test
