@@ -14,6 +14,7 @@ public final class Group implements AutoCloseable {
 
     /** Starts {@code size} nodes on free ports. */
     public Group(int size) {
+        NodeLogs.warningsOnly();
         this.size = size;
         members = LocalGroup.start(size, scratch.resolve("group"),
             member -> member.start((index, term, command, offset, length) -> null));

@@ -61,6 +61,7 @@ public class TypedLeader {
 
     @Setup
     public void start() {
+        NodeLogs.warningsOnly();
         scratch = new Scratch();
         final List<Tally> tallies = new ArrayList<>();
         group = LocalGroup.start(3, scratch.resolve("group"), member -> {

@@ -12,8 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,8 +33,6 @@ final class MainTest {
     private static final String ONCE = "-f 0 -wi 0 -i 1 -r 20ms ";
     /** Lets the test run while another JMH does. */
     private static final String IGNORE_LOCK = "jmh.ignoreLock";
-    /** The nodes would print each of their elections. */
-    private static final Logger NODES = Logger.getLogger("io.balsa");
 
     @TempDir
     private static Path scratch;
@@ -48,14 +44,12 @@ final class MainTest {
     static void prepare() {
         System.setProperty(Scratch.BASE, scratch.toString());
         System.setProperty(IGNORE_LOCK, "true");
-        NODES.setLevel(Level.WARNING);
     }
 
     @AfterAll
     static void restore() {
         System.clearProperty(Scratch.BASE);
         System.clearProperty(IGNORE_LOCK);
-        NODES.setLevel(null);
     }
 
     @Test
