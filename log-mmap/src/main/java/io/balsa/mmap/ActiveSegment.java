@@ -29,4 +29,8 @@ interface ActiveSegment extends Closeable {
 
     /** Writes bytes to a place in the file, and makes them durable and all that was written before. */
     void writeAndForce(ByteBuffer bytes, int position) throws IOException;
+
+    /** Checks the place behind the records, which are all durable, before the library marks the segment's end there. */
+    default void prepareEnd() throws IOException {
+    }
 }

@@ -43,6 +43,7 @@ final class Journal implements AutoCloseable {
     // FALLOC_FL_PUNCH_HOLE and FALLOC_FL_KEEP_SIZE
     private static final int PUNCH_HOLE = 3;
     private static final int MADV_POPULATE_WRITE = 23;
+    private static final int EFAULT = 14;
     private static final long PAGE = SegmentSpace.PAGE;
     private static final long TABLE_BYTES = 128 << 10;
 
@@ -188,9 +189,16 @@ final class Journal implements AutoCloseable {
         document.close();
     }
 
-    /** Makes the pages of a range writable with one call, in place of a fault for each. Best effort. */
-    void mapPages(int from, int to) {
-        advise(from, to, MADV_POPULATE_WRITE);
+    /**
+     * Makes the pages of a range writable by a call, in place of a fault for each. A thread that waits for the disk in
+     * a fault holds up the garbage collector, and so all threads. Does nothing before Linux 5.14.
+     *
+     * @throws IOException where a store would fault
+     */
+    void mapPages(int from, int to) throws IOException {
+        if (advise(from, to, MADV_POPULATE_WRITE) != 0 && PosixAPI.posix().lastError() == EFAULT) {
+            throw new IOException("a page between " + from + " and " + to + " cannot be read, or has no space");
+        }
     }
 
     /**
@@ -201,9 +209,9 @@ final class Journal implements AutoCloseable {
         advise(from, to, MAdviseFlag.MADV_DONTNEED.value());
     }
 
-    private void advise(int from, int to, int advice) {
+    private int advise(int from, int to, int advice) {
         final long start = from / PAGE * PAGE;
-        PosixAPI.posix().madvise(mapping + start, to - start, advice);
+        return PosixAPI.posix().madvise(mapping + start, to - start, advice);
     }
 
     /**

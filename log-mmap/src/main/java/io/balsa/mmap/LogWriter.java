@@ -226,6 +226,7 @@ final class LogWriter implements Runnable {
                 throw new IOException("no space for the next segment");
             }
         }
+        active.prepareEnd();
         segments.complete(journal.segment(), SegmentSpace.fileEnd(batch.position()));
         zeros.leave();
         journal.roll(SegmentSpace.fileEnd(batch.position()));

@@ -86,15 +86,13 @@ final class SegmentByMapping implements ActiveSegment {
         final int end = position + bytes.remaining();
         zeros.reach(end);
         storing = true;
+        journal.mapPages(0, WORD);
+        journal.mapPages(position, end + Long.BYTES); // the library clears so much behind a record
         read(0, WORD);
         read(lastWord, WORD);
-        final boolean manyPages = end - position >= MANY_PAGES_BYTES;
-        if (manyPages) {
-            journal.mapPages(position, end);
-        }
         append(bytes, position);
         requireStored(bytes, position);
-        if (manyPages) {
+        if (end - position >= MANY_PAGES_BYTES) {
             journal.unmapPages(position, end);
         }
         storing = false;
@@ -144,6 +142,14 @@ final class SegmentByMapping implements ActiveSegment {
             disk.forcePart(channel, mapped, forcedTo, storedTo);
             forcedTo = storedTo;
         }
+    }
+
+    @Override
+    public void prepareEnd() throws IOException {
+        storing = true;
+        journal.mapPages(storedTo, storedTo + WORD);
+        read(storedTo, WORD);
+        storing = false;
     }
 
     /** To be called when the library has left the segment. */

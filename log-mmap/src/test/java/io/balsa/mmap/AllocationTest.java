@@ -36,7 +36,7 @@ class AllocationTest {
     void appendingPollingAndReadingAllocateNothing() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapConfig config = new MmapConfig(64 << 20, 4 << 20).withWriter(writer);
-        try (MmapStorage storage = MmapStorage.open(dir, config)) {
+        try (MmapStorage storage = MmapStorage.open(dir, config, new PlainDisk())) {
             final RaftLog log = storage.log();
             final RaftLog.PersistedConsumer onPersisted = (index, term) -> persisted = index;
             final RaftLog.EntryConsumer onEntry = (index, term, kind, buffer, offset, length) -> {

@@ -171,7 +171,7 @@ final class ChildJvm {
         }
 
         public static void main(String[] args) {
-            final MmapStorage storage = MmapStorage.open(Path.of(args[0]), small());
+            final MmapStorage storage = MmapStorage.open(Path.of(args[0]), small(), new PlainDisk());
             final long term = storage.votes().currentTerm() + 1;
             storage.votes().persist(term, 0);
             System.out.println("term " + term);

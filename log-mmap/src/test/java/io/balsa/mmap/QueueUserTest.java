@@ -32,7 +32,7 @@ class QueueUserTest {
     @Test
     @DisplayName("the library reads every record of every segment, and appends behind the last")
     void afterACleanStop() {
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer))) {
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), new PlainDisk())) {
             Directories.appendDurably(storage.log(), 1, 100, 20_000);
         }
         assertTrue(Directories.segments(dir).size() > 3, "segments");

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.mmap.Directories.Place;
 import io.balsa.mmap.disk.Disk;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The kernel writes a mapping back when it likes, and evicts pages that the disk may fail to give back. */
@@ -142,6 +144,34 @@ class SegmentByMappingTest {
         assertGoesOnWithTheDurableEntries(disk);
     }
 
+    @Test
+    void anUnreadablePlaceForTheEndMarkEndsTheLogAndLeavesItSound() {
+        final AtomicInteger unreadable = new AtomicInteger(-1);
+        final Disk disk = new PlainDisk() {
+            @Override
+            public int read(FileChannel channel, ByteBuffer target, long position) throws IOException {
+                if (position == unreadable.get()) {
+                    throw new IOException("Input/output error");
+                }
+                return super.read(channel, target, position);
+            }
+        };
+        final MmapStorage storage = withDurableEntries(disk);
+        final int softEnd = SegmentSpace.softEnd(Directories.SMALL.segmentBytes());
+        while (end(Directories.records(dir).getLast()) + LENGTH + PAGE < softEnd) {
+            Directories.appendDurably(storage.log(), 1, 1, LENGTH);
+        }
+        final Place last = Directories.records(dir).getLast();
+        final long durable = storage.log().lastIndex();
+        unreadable.set(end(last));
+        try (storage) {
+            Directories.append(storage.log(), 1, LENGTH + PAGE);
+            assertThrows(StorageException.class, () -> Directories.awaitPersisted(storage.log(), durable + 1));
+        }
+        assertEquals(BitUtil.align(end(last), PAGE), last.file().toFile().length(), "the page is cut off");
+        Directories.use(dir, after -> assertEquals(durable, Directories.terms(after.log()).size()));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theLibraryIsKeptFromComputingAPlaceFromAnUnreadablePage(boolean firstPage) {
@@ -191,10 +221,11 @@ class SegmentByMappingTest {
 
     /** The interpreter throws the error at once; compiled code goes on first. */
     @ParameterizedTest
-    @ValueSource(strings = {"-XX:TieredStopAtLevel=0", "-XX:TieredStopAtLevel=4"})
-    void aRealFaultOfTheMappingEndsTheLogAndSparesTheProcess(String compiler) throws Exception {
-        final int entries = compiler.endsWith("0") ? 100 : 200_000;
-        final Process child = ChildJvm.start(List.of(compiler, "-Dentries=" + entries), Faulting.class, dir);
+    @CsvSource({"0, 100, true", "4, 200000, true", "0, 100, false"})
+    void aRealFaultOfTheMappingEndsTheLogAndSparesTheProcess(int compiler, int entries, boolean afterTheCheck)
+        throws Exception {
+        final Process child = ChildJvm.start(List.of("-XX:TieredStopAtLevel=" + compiler, "-Dentries=" + entries,
+            "-DafterTheCheck=" + afterTheCheck), Faulting.class, dir);
         final List<String> said;
         try (BufferedReader output = ChildJvm.output(child)) {
             said = output.lines().toList();
@@ -212,8 +243,19 @@ class SegmentByMappingTest {
 
         public static void main(String[] args) throws IOException {
             final Path dir = Path.of(args[0]);
+            final AtomicReference<Place> toCut = new AtomicReference<>();
+            final Disk disk = new PlainDisk() {
+                @Override
+                public int read(FileChannel channel, ByteBuffer target, long position) throws IOException {
+                    final Place last = toCut.getAndSet(null);
+                    if (last != null) {
+                        cutBehind(last);
+                    }
+                    return super.read(channel, target, position);
+                }
+            };
             // Below the size of segments that get zeros ahead, which would make the file longer again.
-            try (MmapStorage storage = MmapStorage.open(dir, new MmapConfig(8 << 20, 1 << 20), new PlainDisk())) {
+            try (MmapStorage storage = MmapStorage.open(dir, new MmapConfig(8 << 20, 1 << 20), disk)) {
                 final RaftLog log = storage.log();
                 while (log.lastIndex() < Integer.getInteger("entries")) {
                     if (log.roomFor(Long.BYTES) == RaftLog.Room.YES) {
@@ -222,12 +264,20 @@ class SegmentByMappingTest {
                 }
                 Directories.awaitPersisted(log, log.lastIndex());
                 final Place last = Directories.records(dir).getLast();
-                try (RandomAccessFile file = new RandomAccessFile(last.file().toFile(), "rw")) {
-                    file.setLength(BitUtil.align(end(last), PAGE));
+                if (Boolean.getBoolean("afterTheCheck")) {
+                    toCut.set(last);
+                } else {
+                    cutBehind(last);
                 }
                 Directories.appendDurably(log, 1, 1, LENGTH);
             } catch (StorageException e) {
                 System.out.println(e.getMessage());
+            }
+        }
+
+        private static void cutBehind(Place last) throws IOException {
+            try (RandomAccessFile file = new RandomAccessFile(last.file().toFile(), "rw")) {
+                file.setLength(BitUtil.align(end(last), PAGE));
             }
         }
     }

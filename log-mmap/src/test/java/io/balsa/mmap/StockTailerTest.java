@@ -35,7 +35,7 @@ class StockTailerTest {
     @EnumSource
     void readsTheEntriesOfARun(MmapConfig.Writer writer) {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer))) {
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), new PlainDisk())) {
             Directories.appendDurably(storage.log(), 1, 100, LENGTH);
         }
         assertTrue(Directories.segments(dir).size() > 3, "segments");

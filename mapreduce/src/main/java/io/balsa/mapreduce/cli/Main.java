@@ -34,6 +34,8 @@ public final class Main implements Runnable {
         System.getProperties().putIfAbsent("java.util.logging.manager", ShutdownLogging.class.getName());
         // An address may change while a process runs; the JDK would keep an old one for 30 s.
         System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "5");
+        // The log watches its space itself; Chronicle Queue would wake a thread for that every second.
+        System.getProperties().putIfAbsent("chronicle.disk.monitor.disable", "true");
         Carriers.addSpares();
         Locale.setDefault(Locale.ROOT); // for the messages of libraries as well
         System.exit(commandLine().execute(args));
