@@ -1,5 +1,6 @@
 package io.balsa.mmap;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.BufferedReader;
@@ -24,7 +25,8 @@ class LibrarySettingsTest {
             QueueSystemProperties.DEFAULT_ROLL_CYCLE_PROPERTY, "net.openhft.chronicle.queue.RollCycles:FAST_DAILY");
         defaults.forEach(System::setProperty);
         try {
-            Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 50, 20_000));
+            assertDoesNotThrow(
+                () -> Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 50, 20_000)));
         } finally {
             defaults.keySet().forEach(System::clearProperty);
         }
