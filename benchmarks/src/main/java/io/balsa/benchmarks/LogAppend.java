@@ -56,6 +56,7 @@ public class LogAppend {
     }
 
     @Benchmark
+    @Call("RaftLog.append")
     public long appendAndForce() {
         final long index = log.append(1, RaftLog.COMMAND, command, 0, bytes);
         while (persisted < index) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
@@ -29,7 +30,7 @@ final class BalsaMember implements Member {
     private final RaftNode<Long> node;
     private final Call[] calls = new Call[Caller.MOST_OUTSTANDING];
 
-    BalsaMember(int id, Setting setting, Answers answers, boolean sealed) {
+    BalsaMember(int id, Setting setting, Answers answers, boolean sealed, MmapConfig log) {
         for (int slot = 0; slot < calls.length; slot++) {
             calls[slot] = new Call(slot, answers);
         }
@@ -37,7 +38,7 @@ final class BalsaMember implements Member {
         for (int member = 0; member < Subject.NODES; member++) {
             members.put(member, Ports.address(member, 0));
         }
-        node = BalsaNode.of(id, members, setting.home(id)).clusterId(CLUSTER).bootstrap(true)
+        node = BalsaNode.of(id, members, setting.home(id)).clusterId(CLUSTER).bootstrap(true).log(log)
             .durability(setting.forced() ? Durability.FORCED : Durability.MEMORY_QUORUM)
             .raft(raft -> {
                 if (setting.shortTimeouts()) {

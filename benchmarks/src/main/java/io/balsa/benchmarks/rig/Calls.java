@@ -24,7 +24,7 @@ final class Calls {
             return read ? "GET" : "SET";
         }
         final String call = switch (system) {
-            case BALSA, SEALED -> read ? "RaftNode.offerRead" : "RaftNode.offer";
+            case BALSA, SEALED, CALLS -> read ? "RaftNode.offerRead" : "RaftNode.offer";
             case JGROUPS -> read ? "RaftHandle.getAsync" : "RaftHandle.setAsync";
             case AERON -> "AeronCluster.offer and pollEgress";
             case SOFAJRAFT -> read ? "Node.readIndex" : "Node.apply";

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.mmap.MmapConfig;
 
 /** What can be measured, and with which settings. */
 enum Contender {
@@ -18,6 +19,7 @@ enum Contender {
     TCP("one TCP stream", "from host to host, without a disk; its small write is the round trip; hosts only"),
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
+    CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
     JGROUPS("jgroups-raft 1.1.4", "TCP with tcp_nodelay, no bundler, no thread pool, credits of 10 MB; file log, "
         + "log_use_fsync as said, a cache of 16,384 entries, no snapshots"),
     AERON("Aeron Cluster 1.51.0", "archive and consensus module at file sync level 1 (memory: 0), SHARED threading, "
@@ -52,7 +54,7 @@ enum Contender {
     }
 
     boolean isBalsa() {
-        return this == BALSA || this == SEALED;
+        return this == BALSA || this == SEALED || this == CALLS;
     }
 
     boolean isPeer() {
@@ -61,7 +63,7 @@ enum Contender {
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
     boolean hasMembers() {
-        return this == BALSA || this == SEALED || this == JGROUPS || this == SOFAJRAFT || this == RATIS;
+        return isBalsa() || this == JGROUPS || this == SOFAJRAFT || this == RATIS;
     }
 
     boolean hasReads() {
@@ -105,7 +107,7 @@ enum Contender {
             case ETCD -> layout != Layout.JVM && forced;
             case REDIS -> layout == Layout.SOCKETS && forced;
             case BALSA -> layout != Layout.SOCKETS || forced;
-            case SEALED, SOFAJRAFT -> layout != Layout.SOCKETS;
+            case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
             case JGROUPS, AERON, RATIS -> layout == Layout.JVM || layout == Layout.PROCESSES;
         };
     }
@@ -145,7 +147,7 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, SEALED, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
+            case BALSA, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
             case ETCD -> new EtcdSubject(nodes, false);
             case REDIS -> throw new IllegalArgumentException(this + " is measured at its socket");
@@ -161,7 +163,9 @@ enum Contender {
     /** Starts a node of which {@link #hasMembers()} says so. */
     Member member(int id, Setting setting, Answers answers) throws Exception {
         return switch (this) {
-            case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED);
+            case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED, MmapConfig.defaults());
+            case CALLS ->
+                new BalsaMember(id, setting, answers, false, MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS));
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
             case RATIS -> new RatisMember(id, setting, answers);
@@ -174,7 +178,7 @@ enum Contender {
     Closeable node(int id, Setting setting, Layout layout) {
         return switch (this) {
             case AERON -> new AeronClusterNode(id, setting, layout);
-            case BALSA, SEALED, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FILES, UDP, TCP ->
+            case BALSA, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FILES, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

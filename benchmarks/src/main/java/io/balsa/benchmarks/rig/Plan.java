@@ -110,7 +110,8 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap");
 
         private final Set<String> given = new TreeSet<>();
-        private List<Contender> systems = Arrays.stream(Contender.values()).filter(any -> any != Contender.TCP)
+        private List<Contender> systems = Arrays.stream(Contender.values())
+            .filter(any -> any != Contender.TCP && any != Contender.CALLS)
             .toList();
         private List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
         private List<Integer> sizes = List.of(64, 1024);

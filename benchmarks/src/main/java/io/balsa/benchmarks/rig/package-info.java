@@ -5,7 +5,8 @@
  * <pre>
  * option          meaning                                                         default
  * --systems       files, udp (the floors), balsa, sealed (with a cluster key),    all that are installed
- *                 jgroups, aeron, sofajraft, ratis, etcd, redis
+ *                 jgroups, aeron, sofajraft, ratis, etcd, redis;
+ *                 only when named, calls (Balsa with the other log writer)
  * --layout        jvm; processes; sockets (servers as users start them); hosts    jvm
  * --durability    forced; memory                                                  forced
  * --outstanding   operations under way (closed loop); at sockets, connections     1,16,64,256,1024
