@@ -2,6 +2,7 @@ package io.balsa.mapreduce.worker;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** As many as there are processors: a task that computes holds one, a task that says that it waits holds none. */
 public final class CpuPermits {
@@ -28,11 +29,16 @@ public final class CpuPermits {
         }
     }
 
-    /** Acquires for a task that has waited, ahead of the line if a permit is free. Keeps the interrupt mark. */
-    void reacquire() {
+    /**
+     * Acquires for a task that has waited, ahead of the line if a permit is free. Keeps the interrupt mark.
+     *
+     * @param cancelled ends the wait; asked before it and after each interruption
+     * @return whether a permit was acquired
+     */
+    boolean reacquire(BooleanSupplier cancelled) {
         boolean interrupted = false;
         boolean acquired = permits.tryAcquire();
-        while (!acquired) {
+        while (!acquired && !cancelled.getAsBoolean()) {
             try {
                 acquire();
                 acquired = true;
@@ -43,6 +49,7 @@ public final class CpuPermits {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+        return acquired;
     }
 
     void release() {

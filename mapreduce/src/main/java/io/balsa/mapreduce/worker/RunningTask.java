@@ -131,7 +131,7 @@ final class RunningTask implements TaskControl {
 
     /** Gives its thread up if it has been told to end and has not; returns whether this call did so. */
     synchronized boolean abandonIfDeaf(long nowNs) {
-        if (!cancelled || !computing || queued || abandoned || nowNs - cancelledNs < graceNs()) {
+        if (!cancelled || !computing || abandoned || nowNs - cancelledNs < graceNs()) {
             return false;
         }
         abandoned = true;
@@ -143,11 +143,14 @@ final class RunningTask implements TaskControl {
         return TimeUnit.MILLISECONDS.toNanos(Math.min(GRACE_MS, spec.taskTimeoutMs()));
     }
 
-    private void releasePermit() {
-        if (holdsPermit) {
-            holdsPermit = false;
-            permits.release();
+    /** Returns whether it held one. */
+    private synchronized boolean releasePermit() {
+        if (!holdsPermit) {
+            return false;
         }
+        holdsPermit = false;
+        permits.release();
+        return true;
     }
 
     @Override
@@ -169,20 +172,30 @@ final class RunningTask implements TaskControl {
     @Override
     public <T> T blocking(Callable<T> call) throws Exception {
         progress();
-        synchronized (this) {
-            releasePermit();
-        }
+        final boolean held = releasePermit(); // not within another such call
         try {
             return call.call();
         } finally {
-            queued = true;
-            permits.reacquire(); // also for a task that was told to end: it computes until it has
-            synchronized (this) {
-                holdsPermit = true;
-                if (abandoned) {
-                    releasePermit();
+            if (held) {
+                reacquirePermit();
+            }
+            progress();
+        }
+    }
+
+    /** A task that was told to end goes on without a permit: its grace runs, and its failure must be reported. */
+    private void reacquirePermit() {
+        queued = true;
+        try {
+            if (permits.reacquire(this::cancelled)) {
+                synchronized (this) {
+                    holdsPermit = true;
+                    if (abandoned) {
+                        releasePermit();
+                    }
                 }
             }
+        } finally {
             progress();
             queued = false;
         }

@@ -1,0 +1,89 @@
+package io.balsa.mapreduce.worker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import io.balsa.mapreduce.InputFormat;
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.wire.AttemptId;
+import io.balsa.mapreduce.wire.JobFlags;
+import io.balsa.mapreduce.wire.TaskKind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What becomes of a task's permit around {@code blocking}. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class RunningTaskTest {
+    @Test
+    void nestedCallsGiveUpOnePermitAndTakeOneBack() throws Exception {
+        final CpuPermits permits = new CpuPermits(2);
+        final RunningTask task = begun(permits);
+        task.blocking(() -> {
+            task.blocking(() -> 0);
+            assertEquals(2, free(permits));
+            return 0;
+        });
+        assertEquals(1, free(permits));
+        assertTrue(task.end());
+        assertEquals(2, free(permits));
+    }
+
+    @Test
+    void aTaskThatTimedOutDoesNotWaitForAPermit() throws Exception {
+        final CpuPermits permits = new CpuPermits(1);
+        final RunningTask task = begun(permits);
+        task.blocking(() -> {
+            permits.acquire(); // as another task does
+            task.timeOut();
+            return Thread.interrupted();
+        });
+        assertTrue(task.end());
+        assertEquals(0, free(permits));
+    }
+
+    @Test
+    void aTaskThatIsCancelledLeavesTheWaitForAPermit() throws Exception {
+        final CpuPermits permits = new CpuPermits(1);
+        final RunningTask task = begun(permits);
+        task.blocking(() -> {
+            permits.acquire();
+            return Thread.ofPlatform().daemon().start(() -> {
+                while (task.thread().getState() != Thread.State.TIMED_WAITING) {
+                    Thread.onSpinWait();
+                }
+                task.cancel();
+            });
+        });
+        assertTrue(task.cancelled());
+        assertTrue(task.end());
+        assertFalse(Thread.interrupted());
+        assertEquals(0, free(permits));
+    }
+
+    private static RunningTask begun(CpuPermits permits) throws InterruptedException {
+        final JobSpec spec = new JobSpec("job",
+            new JobSpec.JobClasses("M", "R", Optional.empty(), Optional.empty(), "K", "V"), List.of(),
+            InputFormat.WHOLE_FILES, List.of("/in/*"), 1, "/out", "/work", 1 << 20, 1 << 20, false, false, 0, 3,
+            600_000, false, new TreeMap<>());
+        final RunningTask task =
+            new RunningTask(new AttemptId(1, TaskKind.MAP, 0, 1), "map 0", new JobFlags(false, false), spec, permits);
+        task.begin();
+        return task;
+    }
+
+    private static int free(CpuPermits permits) {
+        int free = 0;
+        while (permits.reacquire(() -> true)) {
+            free++;
+        }
+        for (int i = 0; i < free; i++) {
+            permits.release();
+        }
+        return free;
+    }
+}
