@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,6 +61,8 @@ public final class Worker implements AutoCloseable {
     /** Whether each slot passes for a worker: where a task has failed, or is late, another slot is somewhere else. */
     private final boolean slotsAreWorkers;
     private final Map<AttemptId, RunningTask> running = new ConcurrentHashMap<>();
+    /** Attempts whose leases need renewal while their slots wait for a carrier. */
+    private final Set<AttemptId> claimed = ConcurrentHashMap.newKeySet();
     /** Whether the process is replaced after a thread was abandoned. */
     private final boolean replaceable;
     private final AtomicInteger abandoned = new AtomicInteger();
@@ -263,15 +267,16 @@ public final class Worker implements AutoCloseable {
     }
 
     private void renewLeases() {
-        final List<AttemptId> alive = running.values().stream()
-            .filter(task -> !task.hasFixedLease() && task.timedOut().isEmpty()).map(RunningTask::id).toList();
+        final Set<AttemptId> alive = new LinkedHashSet<>(claimed); // first, since attempts move from there to running
+        running.values().stream().filter(task -> !task.hasFixedLease() && task.timedOut().isEmpty())
+            .map(RunningTask::id).forEach(alive::add);
         renewals.removeIf(CompletableFuture::isDone);
         if (alive.isEmpty()) {
             giveUpRenewals(0); // of what does not run any more
             return;
         }
         giveUpRenewals(RENEWALS - 1);
-        final CompletableFuture<Answer> renewal = coordination.ask(new Request.Renew(id, alive));
+        final CompletableFuture<Answer> renewal = coordination.ask(new Request.Renew(id, List.copyOf(alive)));
         renewals.add(renewal);
         final CompletableFuture<?> unused = renewal.thenAccept(answer -> {
             if (answer instanceof Answer.Renewed(List<AttemptId> stop)) {
@@ -296,8 +301,19 @@ public final class Worker implements AutoCloseable {
     /** Asks the coordinator for a slot. */
     CompletableFuture<Answer> ask(Request request) {
         return threads.isVirtual()
-            ? CompletableFuture.completedFuture(request).thenComposeAsync(coordination::ask, relay)
+            ? CompletableFuture.completedFuture(request).thenComposeAsync(this::askAndNoteClaim, relay)
             : coordination.ask(request);
+    }
+
+    private CompletableFuture<Answer> askAndNoteClaim(Request request) {
+        return coordination.ask(request).thenApply(answer -> {
+            if (answer instanceof Answer.RunMap map && !map.flags().fixedLease()) {
+                claimed.add(map.attempt());
+            } else if (answer instanceof Answer.RunReduce reduce && !reduce.flags().fixedLease()) {
+                claimed.add(reduce.attempt());
+            }
+            return answer;
+        });
     }
 
     TaskRunner tasks() {
@@ -310,6 +326,7 @@ public final class Worker implements AutoCloseable {
 
     void begin(RunningTask task) {
         running.put(task.id(), task);
+        claimed.remove(task.id());
         if (isEnding()) {
             task.cancel(); // handed out while this worker was told to end: who told all others did not see it
         }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ import io.balsa.mapreduce.task.TaskException;
 import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.mapreduce.task.TaskRunner;
 import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.EncodedSpec;
 import io.balsa.mapreduce.wire.Ended;
@@ -42,6 +44,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.raft.spi.Threads;
+import io.balsa.raft.testkit.HeldCarriers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -423,6 +426,40 @@ final class WorkerTest {
         assertEquals(List.of(true, false, false, false), givenUp);
         for (final CompletableFuture<Answer> renewal : renewals) {
             assertTrue(renewal.handle((answer, failure) -> renewal.isCancelled()).join(), "all when the worker ends");
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // carriers are held, not used
+    void aLeaseIsRenewedWhileItsSlotWaitsForACarrier() throws Exception {
+        final CountDownLatch asked = new CountDownLatch(1);
+        final CompletableFuture<Answer> claim = new CompletableFuture<>();
+        final CompletableFuture<List<AttemptId>> renewed = new CompletableFuture<>();
+        final Coordination coordination = request -> {
+            if (request instanceof Request.Renew renew) {
+                renewed.complete(renew.running());
+                return CompletableFuture.completedFuture(new Answer.Renewed(List.of()));
+            }
+            if (claim.isDone()) {
+                return CompletableFuture.completedFuture(new Answer.Nothing(0, true));
+            }
+            asked.countDown();
+            return claim;
+        };
+        final TaskRunner tasks = new Scripted() {
+        };
+        try (Worker worker = Worker.ofProcess(coordination, tasks, new CpuPermits(1), 1)) {
+            final FutureTask<Integer> run = new FutureTask<>(() -> {
+                worker.run();
+                return 0;
+            });
+            Thread.ofPlatform().daemon().start(run);
+            asked.await();
+            try (HeldCarriers held = HeldCarriers.hold()) {
+                claim.complete(Play.of(1, 1).claims(1));
+                assertEquals(List.of(Play.map(0, 1)), renewed.get());
+            }
+            run.get();
         }
     }
 
