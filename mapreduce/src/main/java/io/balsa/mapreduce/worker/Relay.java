@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Makes the requests of virtual threads on one platform thread. A virtual thread that waited for a lock of the
@@ -13,7 +14,13 @@ import java.util.concurrent.locks.LockSupport;
 final class Relay implements Executor, AutoCloseable {
     private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
     private final Thread thread = Thread.ofPlatform().daemon().name("mr-worker-relay").unstarted(this::run);
+    private final Consumer<Throwable> onFailure;
     private volatile boolean closed;
+
+    /** @param onFailure told what a call has thrown, such as lack of memory: its caller may never get an answer */
+    Relay(Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
+    }
 
     void start() {
         thread.start();
@@ -41,8 +48,15 @@ final class Relay implements Executor, AutoCloseable {
     }
 
     private void runCalls() {
-        for (Runnable call = calls.poll(); call != null; call = calls.poll()) {
-            call.run();
+        while (!calls.isEmpty()) {
+            try {
+                final Runnable call = calls.poll();
+                if (call != null) {
+                    call.run();
+                }
+            } catch (RuntimeException | Error e) {
+                onFailure.accept(e);
+            }
         }
     }
 

@@ -129,14 +129,17 @@ final class RunningTask implements TaskControl {
         }
     }
 
-    /** Gives its thread up if it has been told to end and has not; returns whether this call did so. */
+    /** Gives its thread up if it has been told to end and has not; returns whether it is given up. */
     synchronized boolean abandonIfDeaf(long nowNs) {
-        if (!cancelled || !computing || abandoned || nowNs - cancelledNs < graceNs()) {
-            return false;
+        if (cancelled && computing && nowNs - cancelledNs >= graceNs()) {
+            abandoned = true;
+            releasePermit();
         }
-        abandoned = true;
-        releasePermit();
-        return true;
+        return abandoned;
+    }
+
+    synchronized boolean isAbandoned() {
+        return abandoned;
     }
 
     private long graceNs() {

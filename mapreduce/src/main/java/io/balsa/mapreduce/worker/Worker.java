@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ public final class Worker implements AutoCloseable {
     private final TaskRunner tasks;
     private final CpuPermits permits;
     private final TaskThreads threads;
-    private final Relay relay = new Relay();
+    private final Relay relay = new Relay(this::fail);
     /** Whether each slot passes for a worker: where a task has failed, or is late, another slot is somewhere else. */
     private final boolean slotsAreWorkers;
     private final Map<AttemptId, RunningTask> running = new ConcurrentHashMap<>();
@@ -213,17 +214,18 @@ public final class Worker implements AutoCloseable {
         end();
     }
 
+    /** The task stays in {@link #running} to the last, so the next look repeats this if memory runs out. */
     private void abandon(RunningTask task) {
         GuardedLogger.of(Worker.class).log(System.Logger.Level.WARNING, task.name()
             + " was told to end and did not; its thread is abandoned, and "
             + (replaceable ? "this worker is replaced when its other tasks have ended" : "another one takes its slot"));
-        running.remove(task.id());
         countCarrier(task);
         final int number = threads.count() + abandoned.getAndIncrement();
         final Optional<CompletableFuture<Answer>> report = slot(number).failureOfAbandoned(task).map(coordination::ask);
         final long pauseNs = report.isPresent() ? TimeUnit.MILLISECONDS.toNanos(Slot.PAUSE_AFTER_FAILURE_MS) : 0;
         vacancies.add(new Vacancy(number, report.orElseGet(() -> CompletableFuture.completedFuture(null)),
             System.nanoTime() + pauseNs));
+        running.remove(task.id());
     }
 
     /** Returns whether the slot was started. */
@@ -251,18 +253,30 @@ public final class Worker implements AutoCloseable {
         long renewedNs = System.nanoTime() - RENEW_NS;
         while (!isEnding()) {
             final long nowNs = System.nanoTime();
-            running.values().stream().filter(task -> task.isStuck(nowNs)).forEach(RunningTask::timeOut);
-            running.values().stream().filter(task -> task.abandonIfDeaf(nowNs)).forEach(this::abandon);
-            if (!lacksCarriers()) {
-                vacancies.removeIf(vacancy -> fill(vacancy, nowNs));
-            } else if (vacancies.stream().allMatch(vacancy -> vacancy.report.isDone())) {
-                end(); // only reported attempts count as failures, and so end a job that hangs in every worker
-            }
-            if (nowNs - renewedNs >= RENEW_NS) {
-                renewedNs = nowNs;
-                renewLeases();
+            try {
+                look(nowNs);
+                if (nowNs - renewedNs >= RENEW_NS) {
+                    renewLeases();
+                    renewedNs = nowNs;
+                }
+            } catch (OutOfMemoryError e) {
+                // a task has filled the heap and fails by itself; the next look does what this one has left
             }
             LockSupport.parkNanos(this, LOOK_NS);
+        }
+    }
+
+    private void look(long nowNs) {
+        running.values().stream().filter(task -> task.isStuck(nowNs)).forEach(RunningTask::timeOut);
+        running.values().stream().filter(task -> task.abandonIfDeaf(nowNs)).forEach(this::abandon);
+        if (!lacksCarriers()) {
+            for (final Iterator<Vacancy> each = vacancies.iterator(); each.hasNext();) {
+                if (fill(each.next(), nowNs)) {
+                    each.remove(); // at once: after an error, removeIf would keep those that were filled
+                }
+            }
+        } else if (vacancies.stream().allMatch(vacancy -> vacancy.report.isDone())) {
+            end(); // only reported attempts count as failures, and so end a job that hangs in every worker
         }
     }
 
@@ -333,7 +347,9 @@ public final class Worker implements AutoCloseable {
     }
 
     void finished(RunningTask task) {
-        running.remove(task.id());
+        if (!task.isAbandoned()) { // the watch removes such a task
+            running.remove(task.id());
+        }
     }
 
     /** Whether a slot may ask for another task. */

@@ -463,6 +463,42 @@ final class WorkerTest {
         }
     }
 
+    @Test
+    void theWatchRepeatsWhatItHadNoMemoryFor() {
+        final AtomicInteger renewals = new AtomicInteger();
+        final AtomicInteger reports = new AtomicInteger();
+        final CompletableFuture<Integer> isOver = new CompletableFuture<>();
+        final CompletableFuture<Integer> renewedAgain = new CompletableFuture<>();
+        try (Coordinator coordinator = started()) {
+            submit(coordinator, 1, 300);
+            work(request -> {
+                if ((request instanceof Request.Renew && renewals.incrementAndGet() == 1)
+                    || (request instanceof Request.TaskFailed && reports.incrementAndGet() == 1)) {
+                    throw new OutOfMemoryError("Java heap space");
+                }
+                if (request instanceof Request.Renew) {
+                    renewedAgain.complete(0);
+                }
+                return coordinator.ask(request);
+            }, 1, new Scripted() {
+                @Override
+                void map(MapTask task, TaskControl control) {
+                    if (task.attempt() == 1) {
+                        while (!renewedAgain.isDone()) {
+                            control.progress();
+                        }
+                        isOver.join(); // ignores its interruption
+                    }
+                }
+            });
+            assertEquals(Ended.DONE, look(coordinator).ended());
+            assertEquals(2, reports.get());
+        } finally {
+            renewedAgain.complete(0);
+            isOver.complete(0);
+        }
+    }
+
     private JobStatus run(int maps, long taskTimeoutMs, int slots, TaskRunner tasks) throws InterruptedException {
         try (Coordinator coordinator = started()) {
             submit(coordinator, maps, taskTimeoutMs);
