@@ -322,7 +322,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * The same without waiting. The command's bytes are copied before this returns. Never completes exceptionally;
      * completes on a pooled platform thread, so the answer needs no free carrier of virtual threads. What is chained to
-     * it may block, which keeps that thread and delays no other answer.
+     * it may block, which keeps that platform thread and delays other answers by milliseconds. To move it to a virtual
+     * thread, chain it with {@code thenAcceptAsync(action, executor)} or its like.
      */
     public CompletableFuture<Outcome<R>> proposeAsync(byte[] command) {
         final Promise.OfCommit<R> promise = new Promise.OfCommit<>(futures);

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -129,6 +131,63 @@ class FuturesTest {
         futures.execute(() -> used.add(Thread.currentThread()));
         futures.execute(() -> used.add(Thread.currentThread()));
         assertEquals(List.of(Thread.currentThread(), Thread.currentThread()), used);
+    }
+
+    @Test
+    void aTaskWaitsForALivingThreadWhereNoOtherCanBeStarted() throws Exception {
+        final CompletableFuture<Thread> only = new CompletableFuture<>();
+        final FutureThreads futures = new FutureThreads(task -> {
+            if (!only.complete(Thread.ofPlatform().daemon().unstarted(task))) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return only.join();
+        });
+        final CountDownLatch blocks = new CountDownLatch(1);
+        final CompletableFuture<Integer> released = new CompletableFuture<>();
+        futures.execute(() -> {
+            blocks.countDown();
+            released.join();
+        });
+        blocks.await();
+        final CompletableFuture<Thread> used = CompletableFuture.supplyAsync(Thread::currentThread, futures);
+        released.complete(0);
+        assertSame(only.get(), await(used));
+        for (int i = 0; i < 1_000; i++) { // these also meet the thread on its way to being idle
+            assertSame(only.get(), await(CompletableFuture.supplyAsync(Thread::currentThread, futures)));
+        }
+        futures.close(LONG.toNanos());
+    }
+
+    @Test
+    void beyondTheProcessorsOneThreadStandsByUntilTheQueueHasStalled() throws Exception {
+        final int tasks = 50;
+        final CompletableFuture<Integer> allQueued = new CompletableFuture<>();
+        final CompletableFuture<Integer> released = new CompletableFuture<>();
+        final CountDownLatch done = new CountDownLatch(tasks);
+        final List<Thread> made = new CopyOnWriteArrayList<>();
+        final FutureThreads futures = new FutureThreads(serve -> {
+            made.add(Thread.ofPlatform().daemon().unstarted(() -> {
+                allQueued.join();
+                serve.run();
+            }));
+            return made.getLast();
+        }, 2, TimeUnit.HOURS.toNanos(1));
+        for (int i = 0; i < tasks; i++) {
+            futures.execute(() -> {
+                released.join();
+                done.countDown();
+            });
+        }
+        allQueued.complete(0);
+        while (made.size() <= 3 && made.getLast().getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        final int whileBusy = made.size();
+        released.complete(0);
+        done.await();
+        futures.close(LONG.toNanos());
+        assertEquals(3, whileBusy);
+        assertFalse(made.stream().anyMatch(Thread::isAlive));
     }
 
     private static RaftNode<Long> start(List<Integer> members) {
