@@ -23,8 +23,9 @@ public record TaskThreads(int count, boolean isVirtual) {
     /**
      * Returns virtual threads, for many tasks that wait. A task holds a carrier while it computes, and one that never
      * returns may hold it for good. So set {@code jdk.virtualThreadScheduler.parallelism} above the number of
-     * processors. Once abandoned tasks are as many as those spare carriers, or one where there is none, every job on
-     * virtual threads in this JVM fails and names such a task.
+     * processors; otherwise a task whose wait has ended can time out while others compute on every carrier. Once
+     * abandoned tasks are as many as those spare carriers, or one where there is none, every job on virtual threads in
+     * this JVM fails and names such a task.
      */
     public static TaskThreads virtual(int count) {
         return new TaskThreads(count, true);
