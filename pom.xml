@@ -271,7 +271,7 @@
         <executions>
           <execution>
             <!-- Maven shows this id to a user who has no fitting JDK -->
-            <id>balsa-needs-a-JDK-21-or-newer-install-one-or-set-JAVA_HOME</id>
+            <id>balsa-needs-a-JDK-21-or-newer-or-the-one-that-Djdk-names-install-it-or-set-JAVA_HOME</id>
             <goals><goal>select-jdk-toolchain</goal></goals>
             <configuration>
               <version>${jdk.versions}</version>
