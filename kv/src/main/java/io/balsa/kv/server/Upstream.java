@@ -1,6 +1,7 @@
 package io.balsa.kv.server;
 
 import java.io.IOException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.kv.resp.RespConnection;
@@ -17,6 +18,7 @@ final class Upstream {
     private static final int SILENCE_SECONDS = 1;
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(SILENCE_SECONDS);
     private static final long SUCCESSION_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final ThreadFactory SENDERS = Thread.ofVirtual().factory();
 
     final RespConnection connection;
     private long begunNs;
@@ -38,7 +40,7 @@ final class Upstream {
         if (hasReceipt) {
             connection.requestReceipt(nowNs + SILENCE_NS);
         }
-        connection.flush(Thread.ofVirtual().factory());
+        connection.flush(SENDERS);
     }
 
     /** Tells whether anything has arrived in this round. */
