@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -66,15 +67,25 @@ final class JobSpecCodec {
                 throw new InvalidJobException("a job is written in version " + version + ", this program reads version "
                     + VERSION + "; use the same program everywhere");
             }
-            final String name = in.readUTF();
-            final JobClasses classes = new JobClasses(in.readUTF(), in.readUTF(), present(in.readUTF()),
-                present(in.readUTF()), in.readUTF(), in.readUTF());
-            return new JobSpec(name, classes, readList(in), format(in.readUTF()), readList(in),
-                in.readInt(), in.readUTF(), in.readUTF(), in.readLong(), in.readLong(), in.readBoolean(),
+            final String name = readText(in);
+            final JobClasses classes = new JobClasses(readText(in), readText(in), present(readText(in)),
+                present(readText(in)), readText(in), readText(in));
+            return new JobSpec(name, classes, readList(in), format(readText(in)), readList(in),
+                in.readInt(), readText(in), readText(in), in.readLong(), in.readLong(), in.readBoolean(),
                 in.readBoolean(), in.readInt(), in.readInt(), in.readLong(), in.readBoolean(), readOptions(in));
         } catch (final IOException | UncheckedIOException e) {
             throw new InvalidJobException("a job's description ends in its midst; submit the job again", e);
         }
+    }
+
+    /** Checks the announced length first, since {@code readUTF} allocates for it. */
+    private static String readText(DataInputStream in) throws IOException {
+        in.mark(Short.BYTES);
+        if (in.readUnsignedShort() > in.available()) {
+            throw new EOFException();
+        }
+        in.reset();
+        return in.readUTF();
     }
 
     private static InputFormat format(String name) {
@@ -101,7 +112,7 @@ final class JobSpecCodec {
         final int size = in.readInt();
         final List<String> list = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            list.add(in.readUTF());
+            list.add(readText(in));
         }
         return list;
     }
@@ -110,7 +121,7 @@ final class JobSpecCodec {
         final int size = in.readInt();
         final NavigableMap<String, String> options = new TreeMap<>();
         for (int i = 0; i < size; i++) {
-            options.put(in.readUTF(), in.readUTF());
+            options.put(readText(in), readText(in));
         }
         return options;
     }
