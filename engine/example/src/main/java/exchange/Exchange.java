@@ -20,7 +20,6 @@ record Exchange(OrderBook book, TypedNode<OrderBook.Command, ?> node, HttpServer
 
     /** Arguments: the member's id (0 to 2), its directory, and {@code new} at the first start of the group. */
     public static void main(String[] args) throws IOException {
-        System.setProperty("chronicle.announcer.disable", "true"); // the library's banner
         final int id = Integer.parseInt(args[0]);
         final Map<Integer, String> members = Map.of(0, "127.0.0.1:9100", 1, "127.0.0.1:9110", 2, "127.0.0.1:9120");
         final BalsaNode member = BalsaNode.of(id, members, Path.of(args[1])).cluster("exchange");

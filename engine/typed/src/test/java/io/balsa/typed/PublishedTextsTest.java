@@ -36,7 +36,8 @@ class PublishedTextsTest {
 
     @Test
     void eachJavaSnippetIsAnExcerpt() throws IOException {
-        final String sources = read(EXAMPLE) + read("engine/node/src/test/java");
+        final String sources = read(EXAMPLE) + read("engine/node/src/test/java")
+            + read("log-mmap/src/test/java/io/balsa/mmap/StockTailerTest.java");
         final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
         all("(?s)```java\n(.*?)\n```", embedIt + read("docs/embedding.md"))
             .forEach(snippet -> assertTrue(sources.contains(snippet), snippet));
