@@ -57,6 +57,7 @@ public class LogAppend {
 
     @Benchmark
     @Call("RaftLog.append")
+    @SuppressWarnings("ThreadPriorityCheck") // the log thread may need this core
     public long appendAndForce() {
         final long index = log.append(1, RaftLog.COMMAND, command, 0, bytes);
         while (persisted < index) {

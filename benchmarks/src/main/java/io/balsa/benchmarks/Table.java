@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.infra.BenchmarkParams;
@@ -23,6 +24,7 @@ import org.openjdk.jmh.util.Statistics;
 final class Table {
     /** The benchmark that commits are compared with. */
     static final String FLOOR = "FileFloor.writeAndForceByThree";
+    private static final int FLOOR_FILES = 3;
 
     private static final String PACKAGE = Table.class.getPackageName() + '.';
     private static final String ALLOCATED = "gc.alloc.rate.norm";
@@ -63,12 +65,14 @@ final class Table {
     }
 
     private static String parameters(BenchmarkParams params) {
-        return params.getParamsKeys().stream().map(key -> key + ' ' + params.getParam(key))
+        return Stream.concat(params.getParamsKeys().stream().map(key -> key + ' ' + params.getParam(key)),
+            params.getThreads() == 1 ? Stream.empty() : Stream.of("threads " + params.getThreads()))
             .collect(Collectors.joining(", "));
     }
 
     private String besideFloor(RunResult result) {
-        if (!name(result).startsWith("Commit")) {
+        // One call of a throughput benchmark only keeps its pipeline full, so its time is not that of a commit.
+        if (!name(result).startsWith("Commit") || (name(result).contains("Throughput") && isSampled(result))) {
             return "";
         }
         return floor(result).map(floor -> micros(floor, 50).getPercentile(50)).map(floorMicros -> isSampled(result)
@@ -82,6 +86,7 @@ final class Table {
     private Optional<RunResult> floor(RunResult result) {
         final String bytes = result.getParams().getParam("bytes");
         return results.stream().filter(floor -> name(floor).equals(FLOOR) && isSampled(floor))
+            .filter(floor -> floor.getParams().getThreads() == FLOOR_FILES)
             .filter(floor -> bytes == null || bytes.equals(floor.getParams().getParam("bytes"))).findFirst();
     }
 

@@ -24,7 +24,7 @@ class KillTest {
         final Random random = new Random(42);
         long durable = 0;
         for (int round = 1; round <= ROUNDS; round++) {
-            final MmapConfig.Writer writer = MmapConfig.Writer.values()[round % 2];
+            final MmapConfig.Writer writer = round % 2 == 0 ? MmapConfig.Writer.MAPPED : MmapConfig.Writer.CALLS;
             final Process process = ChildJvm.start(writer, ChildJvm.Appender.class, dir);
             try (BufferedReader output = ChildJvm.output(process)) {
                 assertEquals("term " + round, output.readLine());

@@ -1,6 +1,9 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.Closeable;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
@@ -41,7 +44,7 @@ final class AeronClusterNode implements Closeable {
     /** The kernel's timer slack lengthens each sleep to about 50 us. */
     private static final long SLEEP_NS = 1_000;
     private static final int MTU_BYTES = 8 << 10;
-    private static final int WINDOW_BYTES = 2 << 20;
+    private static final int WINDOW_BYTES = granted(2 << 20);
     /** Holds commands of up to 1 MiB. A driver stalls while it allocates the default terms of up to 64 MiB. */
     private static final int TERM_BYTES = 8 << 20;
     private static final int LOG_SEGMENT_BYTES = 64 << 20;
@@ -113,6 +116,16 @@ final class AeronClusterNode implements Closeable {
             .ipcTermBufferLength(TERM_BYTES)
             .termBufferSparseFile(false)
             .dirDeleteOnStart(true);
+    }
+
+    /** Returns how much of this buffer a socket gets. A larger window would lose datagrams in every burst. */
+    private static int granted(int bytes) {
+        try (DatagramSocket socket = new DatagramSocket(null)) {
+            socket.setReceiveBufferSize(bytes);
+            return Math.min(bytes, socket.getReceiveBufferSize());
+        } catch (SocketException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static IdleStrategy idle() {

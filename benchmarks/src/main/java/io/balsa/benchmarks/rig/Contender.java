@@ -20,15 +20,17 @@ enum Contender {
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
-    JGROUPS("jgroups-raft 1.1.4", "TCP with tcp_nodelay, no bundler, no thread pool, credits of 10 MB; file log, "
-        + "log_use_fsync as said, a cache of 16,384 entries, no snapshots"),
+    JGROUPS("jgroups-raft 1.1.4", "TCP with tcp_nodelay, no bundler and no thread pool except for failover, credits "
+        + "of 10 MB; file log, log_use_fsync as said, a cache of 16,384 entries, no snapshots; without writes its "
+        + "reads wait for no follower, so they never count as best"),
     AERON("Aeron Cluster 1.51.0", "archive and consensus module at file sync level 1 (memory: 0), SHARED threading, "
-        + "idle threads sleep, MTU 8 KiB, window 2 MiB, ingress and egress by IPC in one JVM and by UDP between "
-        + "processes"),
+        + "idle threads sleep, MTU 8 KiB, window 2 MiB or rmem_max, ingress and egress by IPC in one JVM and by UDP "
+        + "between processes"),
     SOFAJRAFT("SOFAJRaft 1.4.1", "RocksDB log (hosts: segment log), sync and syncMeta as said, replicator pipeline, "
         + "ReadIndex"),
     RATIS("Ratis 3.3.0", "Netty, synchronous flush (memory: unsafe flush) of up to 1,024 entries, no metadata entries, "
-        + "called in the leader's process; without writes its reads ask no follower, so they never count as best"),
+        + "a snapshot every 100,000 entries, called in the leader's process; without writes its reads ask no follower, "
+        + "so they never count as best"),
     ETCD("etcd", "as installed, one gRPC connection to the leader (sockets: one for each operation under way); always "
         + "processes, always forced"),
     REDIS("redis-server", "alone, not replicated, appendfsync always; sockets only");
@@ -70,9 +72,9 @@ enum Contender {
         return !isFloor() && this != AERON;
     }
 
-    /** Ratis asks its followers once for each commit index, so that its reads here wait for no other node. */
+    /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
     boolean confirmsReads() {
-        return this != RATIS;
+        return this != RATIS && this != JGROUPS;
     }
 
     /** Whether it answers a PING. */

@@ -13,8 +13,8 @@ import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 
 /**
- * A node of jgroups-raft over TCP with its file log. The log is not cut by snapshots while it is measured, as with the
- * others. The transport follows JGroups's tcp-low-latency.xml, the credits its tcp.xml, and the rest the project's own
+ * A node of jgroups-raft over TCP with its file log. The log is not cut by snapshots while it is measured.
+ * The transport follows JGroups's tcp-low-latency.xml, the credits its tcp.xml, and the rest the project's own
  * raft.xml. The log's cache holds all entries under way, so that applying them reads no file.
  */
 final class JgroupsMember implements Member {

@@ -30,6 +30,8 @@ public final class Rig {
         "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--enable-native-access=ALL-UNNAMED",
         "-XX:+IgnoreUnrecognizedVMOptions", "--sun-misc-unsafe-memory-access=allow");
     private static final int LONGEST_JOB_MINUTES = 10;
+    /** A job at the sockets warms up for each of PING, SET and GET. */
+    private static final int MOST_WARM_UPS = 3;
     private static final int EX_UNAVAILABLE = 69;
     private static final int CLEAN_UP_MS = 5_000;
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -128,8 +130,9 @@ public final class Rig {
         try {
             final Process process = start(command(job, scratch, memory));
             final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
-            CompletableFuture.delayedExecutor(parts * LONGEST_JOB_MINUTES, TimeUnit.MINUTES)
-                .execute(() -> end(process));
+            final long limitNs =
+                TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout());
+            CompletableFuture.delayedExecutor(limitNs, TimeUnit.NANOSECONDS).execute(() -> end(process));
             try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (line.startsWith(Cell.PREFIX)) {

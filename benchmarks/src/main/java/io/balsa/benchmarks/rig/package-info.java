@@ -52,10 +52,12 @@
  * {@code no-bundler} and no thread pool; credits of 10 MB; file log with {@code log_use_fsync} and a cache of 16,384
  * entries; no snapshots; FD_SOCK2 and FD_ALL3. The bundlers {@code transfer-queue} and {@code sender-sends} are slower.
  * For failover it keeps its default bundler and thread pool, without which it took no write after a kill.
- * Without the pool its start is slower.
+ * Without the pool its start is slower. Without writes, it answers a read before any follower has replied: the table of
+ * reads shows it, and never takes it for the best peer.
  * <li>Aeron Cluster 1.51.0, {@code AeronCluster.offer}: file sync level 1; shared threading;
- * {@code SleepingIdleStrategy} of 1 us for all agents and the caller; MTU of 8 KiB; window and socket buffers of 2 MiB;
- * terms of 8 MiB. Backing off and a dedicated archive are slower on two cores; with a core for each agent, spinning
+ * {@code SleepingIdleStrategy} of 1 us for all agents and the caller; MTU of 8 KiB; window and socket buffers of 2 MiB,
+ * or what the kernel grants; terms of 8 MiB.
+ * Backing off and a dedicated archive are slower on two cores; with a core for each agent, spinning
  * may be faster. In one JVM node 0 is the appointed leader and the caller uses IPC; between processes it uses UDP.
  * <li>SOFAJRaft 1.4.1, {@code Node.apply} and {@code readIndex}: RocksDB log, {@code sync} and {@code syncMeta},
  * pipelined replication, Netty 4.2. The segment log and a larger {@code applyBatch} gain nothing up to 1 KiB.

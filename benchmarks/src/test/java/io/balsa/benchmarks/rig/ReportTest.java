@@ -86,6 +86,7 @@ final class ReportTest {
         final Plan plan = Plan.parse(List.of());
         final Results reads = new Results(List.of(
             Cell.of(Cell.circumstances(Contender.RATIS, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 10.0)),
+            Cell.of(Cell.circumstances(Contender.JGROUPS, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 20.0)),
             Cell.of(Cell.circumstances(Contender.SOFAJRAFT, plan, Cell.Kind.READ, 64, 1), Map.of("p50us", 200.0))));
         assertEquals(200,
             reads.leastOfPeers(new Topic(Layout.JVM, true, Cell.Kind.READ, 64), 1, "p50us").orElseThrow());
