@@ -25,6 +25,7 @@
     <module>transport-aeron</module>
     <module>engine/node</module>
     <module>engine/monitor</module>
+    <module>engine/cli</module>
     <module>engine/tests</module>
     <module>engine/typed</module>
     <module>engine/bom</module>
@@ -59,29 +60,22 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.4</junit.version>
+    <surefire.version>3.6.1</surefire.version>
     <archunit.version>1.5.0</archunit.version>
     <pitest.version>1.30.0</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</errorprone>
+    <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. -->
+    <errorprone>${errorprone.plugin} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</errorprone>
     <!-- checks that ask for another taste than this code has -->
     <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF</errorprone.taste>
-    <!-- errors only, which doubles the speed of the compiler; all warnings with -Derrorprone.options= -->
-    <errorprone.options>-XepDisableAllWarnings</errorprone.options>
+    <errorprone.options/>
     <!-- what would make files, names, messages or protocols depend on where a program runs -->
     <errorprone.places>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.places>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
-    <!-- What Agrona and Chronicle need of the JDK; the runnable jars say the same in their manifests. -->
-    <jvm.opens>
-      --add-opens java.base/jdk.internal.misc=ALL-UNNAMED
-      --add-opens java.base/java.lang.reflect=ALL-UNNAMED
-      --add-exports java.base/sun.nio.ch=ALL-UNNAMED
-      --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
-      --enable-native-access=ALL-UNNAMED
-    </jvm.opens>
-    <!-- quiets a JDK 24+ warning; the first flag lets an older JDK pass over the second -->
-    <jvm.quiet>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow</jvm.quiet>
+    <!-- What Agrona and Chronicle need of the JDK. The manifests of the runnable jars repeat it; see JvmFlagsTest. -->
+    <jvm.flags>"@${ci.folder}/../engine/node/bin/jvm.args"</jvm.flags>
 
     <!-- Which tests run: by default all but the long ones and those that need a quiet machine. -->
     <test.groups/>
@@ -93,13 +87,19 @@
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- emptied by the profiles of long runs, so no module may set it -->
     <test.jvm>-XX:+UseSerialGC ${test.compiler}</test.jvm>
-    <test.excluded>soak,labs,real,mutants,processes</test.excluded>
+    <test.long>soak,labs,real,mutants,processes,spring</test.long>
+    <test.excluded>slow,${test.long}</test.excluded>
+    <!-- what the profile quick runs; a module whose tests take long narrows this -->
+    <test.quick>*Test</test.quick>
+    <!-- Whether the console names only failed tests; all else that tests print is then in target/*-reports. -->
+    <test.brief>true</test.brief>
+    <maven.test.redirectTestOutputToFile>${test.brief}</maven.test.redirectTestOutputToFile>
     <seeds/>
     <seed/>
     <scenarios.rewrite/>
     <!-- Where the check of public signatures looks; a module that keeps internals in subpackages names the others. -->
     <signatures.packages>-Package io.balsa</signatures.packages>
-    <!-- a test is named in one module and built with those it needs: -pl kv -am -Dtest=SessionsTest -->
+    <!-- a test is named in one module and built with those it needs: -pl kv -am -Dtest=SessionsTest; see named-tests.bsh -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
   </properties>
@@ -115,6 +115,7 @@
       <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
@@ -230,8 +231,7 @@
                 <includePluginDependencies>true</includePluginDependencies>
                 <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
                 <arguments>
-                  <argument>--add-opens</argument>
-                  <argument>java.base/jdk.internal.misc=ALL-UNNAMED</argument>
+                  <argument>@${ci.folder}/../engine/node/bin/jvm.args</argument>
                   <argument>-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe</argument>
                   <argument>-Dsbe.validation.stop.on.error=true</argument>
                   <argument>-Dsbe.java.generate.interfaces=false</argument>
@@ -280,7 +280,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Style: finds the sources that are new or changed, sorts their imports, formats them, and checks the rest. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -297,31 +296,13 @@
                     root = root.getParent();
                 }
                 ci = new File(root.getBasedir(), ".ci");
-                kept = false;
-                for (version : new File(ci, "signatures").listFiles()) {
-                    kept = kept || new File(version, project.getArtifactId()).exists();
-                }
-                project.getProperties().setProperty("ci.folder", ci.getPath());
-                project.getProperties().setProperty("signatures.skip", String.valueOf(!kept));
-                // Sources and Javadoc are packed only where the jars are published, which keeps "mvn verify" quick.
-                published = session.getGoals().contains("install") || session.getGoals().contains("deploy");
-                internal = project.getProperties().containsKey("maven.install.skip");
-                project.getProperties().setProperty("attachments.skip", String.valueOf(!published || internal));
-                toolchains = session.getContainer().lookup("org.apache.maven.toolchain.ToolchainManager");
-                jdk = toolchains.getToolchainFromBuildContext("jdk", session);
-                project.getProperties().setProperty("jdk.java", jdk.findTool("java"));
-                source(ci.getPath() + "/style/changed.bsh");
-                if (session.getUserProperties().containsKey("maven.test.skip")) { // a build for the jars alone
-                    project.getProperties().setProperty("style.skip", "true");
-                }
-                // From JDK 23 on, Javadoc would add 4 MB of fonts to each jar.
-                hasFonts = jdk.matchesRequirements(Collections.singletonMap("version", "[23,)"));
-                project.getProperties().setProperty("javadoc.fonts", hasFonts ? "--no-fonts" : "-quiet");
+                source(ci.getPath() + "/build/properties.bsh");
               </source>
             </configuration>
           </execution>
         </executions>
       </plugin>
+      <!-- Style: sorts the imports of the sources that are new or changed, formats them, and checks the rest. -->
       <plugin>
         <groupId>net.revelc.code</groupId>
         <artifactId>impsort-maven-plugin</artifactId>
@@ -500,7 +481,7 @@
           <use>false</use>
           <legacyMode>true</legacyMode>
           <detectOfflineLinks>false</detectOfflineLinks>
-          <excludePackageNames>*.wire:*.spark</excludePackageNames>
+          <excludePackageNames>*.wire:*.spark:*.internal:*.internal.*:io.balsa.kv.server.*</excludePackageNames>
           <additionalOptions>${javadoc.fonts}</additionalOptions>
           <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
         </configuration>
@@ -508,14 +489,15 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>${surefire.version}</version>
         <configuration>
-          <argLine>${jvm.opens} ${jvm.quiet} ${test.jvm} -ea -Xmx1g</argLine>
+          <argLine>${jvm.flags} ${test.jvm} -ea -Xmx1g</argLine>
           <forkCount>${test.fork.count}</forkCount>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
+          <statelessTestsetInfoReporter><disable>${test.brief}</disable></statelessTestsetInfoReporter>
           <systemPropertyVariables>
             <seeds>${seeds}</seeds>
             <seed>${seed}</seed>
@@ -527,11 +509,16 @@
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>${surefire.version}</version>
         <configuration>
-          <argLine>${jvm.opens} ${jvm.quiet} ${test.jvm} -ea -Xmx1g</argLine>
+          <argLine>${jvm.flags} ${test.jvm} -ea -Xmx1g</argLine>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
+          <statelessTestsetInfoReporter><disable>${test.brief}</disable></statelessTestsetInfoReporter>
+          <systemPropertyVariables>
+            <!-- A test's own Maven trusts what this one does: a downloaded JDK lacks the machine's certificates. -->
+            <outer.trust>-Djavax.net.ssl.trustStore="${java.home}/lib/security/cacerts"</outer.trust>
+          </systemPropertyVariables>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
@@ -548,11 +535,86 @@
       </properties>
     </profile>
     <profile>
-      <!-- a build for the jars alone, without Error Prone: javac ignores an unknown -XD option and its value -->
-      <id>jars-only</id>
-      <activation><property><name>maven.test.skip</name></property></activation>
+      <!-- a named test runs though it is slow, and prints to the console; a name that runs nothing is an error -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
       <properties>
-        <errorprone>-XDunused=</errorprone>
+        <test.excluded>${test.long}</test.excluded>
+        <test.brief>false</test.brief>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <dependencies>
+              <dependency><groupId>org.apache.maven.surefire</groupId><artifactId>surefire-api</artifactId><version>${surefire.version}</version></dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>named-tests</id>
+                <phase>test</phase>
+                <goals><goal>bsh-property</goal></goals>
+                <configuration>
+                  <source>option = "test"; reports = "surefire-reports"; source(project.getProperties().get("ci.folder") + "/build/named-tests.bsh");</source>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- a named test runs though it is slow, and prints to the console; a name that runs nothing is an error -->
+      <id>named-its</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <test.excluded>${test.long}</test.excluded>
+        <test.brief>false</test.brief>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <dependencies>
+              <dependency><groupId>org.apache.maven.surefire</groupId><artifactId>surefire-api</artifactId><version>${surefire.version}</version></dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>named-its</id>
+                <phase>post-integration-test</phase>
+                <goals><goal>bsh-property</goal></goals>
+                <configuration>
+                  <source>option = "it.test"; reports = "failsafe-reports"; source(project.getProperties().get("ci.folder") + "/build/named-tests.bsh");</source>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Error Prone and NullAway, and the style of committed sources too: -Plint test-compile -->
+      <id>lint</id>
+      <properties>
+        <lint>true</lint>
+      </properties>
+    </profile>
+    <profile>
+      <!-- the tests for a first answer: -Pquick test -->
+      <id>quick</id>
+      <properties>
+        <test>${test.quick}</test>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- the slow tests alone, which continuous integration runs after the others: -Pslow verify -->
+      <id>slow</id>
+      <properties>
+        <test.groups>slow</test.groups>
+        <test.excluded>${test.long}</test.excluded>
       </properties>
     </profile>
     <profile>
@@ -562,6 +624,7 @@
         <test.jvm/>
         <test.fork.count>1</test.fork.count>
         <test.groups>soak</test.groups>
+        <test.brief>false</test.brief>
         <test.excluded/>
       </properties>
     </profile>
@@ -591,6 +654,14 @@
       </properties>
     </profile>
     <profile>
+      <!-- the Spring Boot service of engine/example/spring: -Pspring verify -pl engine/typed -am -->
+      <id>spring</id>
+      <properties>
+        <test.groups>spring</test.groups>
+        <test.excluded/>
+      </properties>
+    </profile>
+    <profile>
       <!-- the store with real client libraries of Redis: -Pclients verify -pl kv/clients -am -->
       <id>clients</id>
       <properties>
@@ -605,6 +676,7 @@
         <test.jvm/>
         <test.fork.count>1</test.fork.count>
         <test.groups>labs</test.groups>
+        <test.brief>false</test.brief>
         <test.excluded/>
       </properties>
     </profile>
@@ -615,6 +687,7 @@
         <test.jvm/>
         <test.fork.count>1</test.fork.count>
         <test.groups>real</test.groups>
+        <test.brief>false</test.brief>
         <test.excluded/>
       </properties>
     </profile>

@@ -10,6 +10,9 @@
   <artifactId>benchmarks</artifactId>
   <properties>
     <module.name>io.balsa.benchmarks</module.name>
+    <test.quick>ArgumentsTest,ReportTest</test.quick>
+    <!-- a program, which nothing depends on -->
+    <signatures.skip>true</signatures.skip>
     <main.class>io.balsa.benchmarks.Main</main.class>
     <!-- what to run, see io.balsa.benchmarks.Main -->
     <bench.args/>
@@ -24,6 +27,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
 
     <!-- The engines that Balsa is measured beside: "provided", so that neither the jar nor Balsa's own processes have them. -->
@@ -45,6 +49,14 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <directory>../engine/node/bin</directory>
+        <includes><include>jvm.args</include></includes>
+        <targetPath>io/balsa/benchmarks</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -118,7 +130,7 @@
                 <goals><goal>exec</goal></goals>
                 <configuration>
                   <executable>java</executable>
-                  <commandlineArgs>${jvm.quiet} -Dbalsa.bench.dir=${project.build.directory} -jar ${project.build.directory}/benchmarks.jar ${bench.args}</commandlineArgs>
+                  <commandlineArgs>${jvm.flags} -Dbalsa.bench.dir=${project.build.directory} -jar ${project.build.directory}/benchmarks.jar ${bench.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -11,6 +11,7 @@
   <properties>
     <module.name>io.balsa.raft</module.name>
     <sbe.schema>src/main/sbe/raft.xml</sbe.schema>
+    <signatures.packages>-PackageWithoutSubpackages io.balsa.raft -Package io.balsa.raft.core -Package io.balsa.raft.spi</signatures.packages>
   </properties>
 
   <dependencies>

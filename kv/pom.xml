@@ -10,6 +10,9 @@
   <artifactId>kv</artifactId>
   <properties>
     <module.name>io.balsa.kv</module.name>
+    <!-- some test classes compute and some wait for elections -->
+    <test.forks>2</test.forks>
+    <test.quick>**/command/**/*Test,**/data/*Test,**/resp/*Test,**/script/**/*Test,StoredTypesTest,KvNodeTest,MutantsTest#everyQuoteIsCurrent</test.quick>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.kv</signatures.packages>
     <main.class>io.balsa.kv.cli.Main</main.class>
     <sbe.schema>src/main/sbe/kv.xml</sbe.schema>
@@ -21,6 +24,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-redis</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

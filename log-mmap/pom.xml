@@ -10,6 +10,9 @@
   <artifactId>log-mmap</artifactId>
   <properties>
     <module.name>io.balsa.mmap</module.name>
+    <!-- most modules wait for these tests, and these for the disk -->
+    <test.forks>2</test.forks>
+    <test.quick>MmapRaftLogTest,MmapStorageTest,Recorded*Test,MutantsTest#everyQuoteIsCurrent</test.quick>
     <sbe.schema>src/main/sbe/log.xml</sbe.schema>
   </properties>
 

@@ -10,6 +10,7 @@
   <artifactId>mapreduce</artifactId>
   <properties>
     <module.name>io.balsa.mapreduce</module.name>
+    <test.quick>Lab1InProcessTest,SamplesTest,*ContractTest,MutantsTest#everyQuoteIsCurrent</test.quick>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.mapreduce -Package io.balsa.mapreduce.samples -Package io.balsa.mapreduce.spark</signatures.packages>
     <main.class>io.balsa.mapreduce.cli.Main</main.class>
     <sbe.schema>src/main/sbe/mapreduce.xml</sbe.schema>
@@ -22,6 +23,8 @@
     <xz.version>1.12</xz.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <spark.version>4.2.0</spark.version>
+    <!-- that of this Spark -->
+    <hadoop.version>3.5.0</hadoop.version>
     <scala.version>2.13.18</scala.version>
     <!-- parts of the names of the rows to run, see io.balsa.mapreduce.bench.SpeedBenchmark -->
     <bench.args/>
@@ -34,6 +37,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <!-- unpack input: zstd, bzip2 and xz -->
@@ -58,6 +62,7 @@
         <exclusion><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope>
@@ -65,8 +70,8 @@
       <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></exclusion></exclusions>
     </dependency>
     <!--
-      The adapter to Spark is compiled always and runs where somebody brings Spark: these four jars are all it is
-      compiled against. The profile "spark" brings the other 132.
+      The adapter to Spark is compiled always and runs where somebody brings Spark: these five jars are all it is
+      compiled against. The profile "spark" brings the others.
     -->
     <dependency>
       <groupId>org.apache.spark</groupId><artifactId>spark-core_2.13</artifactId><version>${spark.version}</version>
@@ -80,6 +85,11 @@
     </dependency>
     <dependency>
       <groupId>org.apache.spark</groupId><artifactId>spark-common-utils-java_2.13</artifactId><version>${spark.version}</version>
+      <scope>provided</scope><optional>true</optional>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.version}</version>
       <scope>provided</scope><optional>true</optional>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
@@ -151,7 +161,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- the speed of counting words, beside others: -Pspark,bench verify -DskipTests; which rows with -Dbench.args -->
+      <!-- the speed of counting words, beside others: -Pspark,bench verify -DskipTests -DskipITs; rows by -Dbench.args -->
       <id>bench</id>
       <dependencies>
         <dependency>
@@ -197,6 +207,8 @@
       <!-- jobs on Spark, in one process and on executors of their own, and what the shell needs for it: -Pspark verify -->
       <id>spark</id>
       <properties>
+        <!-- Spark's, for the tests that run it in their own process -->
+        <netty.version>4.2.13.Final</netty.version>
         <spark.home>${project.build.directory}/spark-home</spark.home>
         <!-- what Kryo writes jobs and splits with looks into these, and Spark has two loggers to choose from -->
         <spark.opens>
@@ -219,6 +231,11 @@
         <dependency>
           <groupId>org.apache.spark</groupId><artifactId>spark-common-utils-java_2.13</artifactId><version>${spark.version}</version>
           <scope>provided</scope><optional>true</optional>
+        </dependency>
+        <!-- a real HDFS in the process of the tests, shaded as Spark's client is -->
+        <dependency>
+          <groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-minicluster</artifactId><version>${hadoop.version}</version>
+          <scope>test</scope>
         </dependency>
       </dependencies>
       <build>
@@ -243,18 +260,22 @@
           </plugin>
           <plugin>
             <!-- executors are started from a folder with Spark's jars; bin/mr takes it too, where SPARK_HOME is not set -->
-            <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.9.0</version>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <version>3.10.1</version>
             <executions>
               <execution>
                 <id>spark-home</id>
                 <phase>process-test-classes</phase>
-                <goals><goal>copy-dependencies</goal></goals>
+                <goals><goal>run</goal></goals>
                 <configuration>
-                  <outputDirectory>${spark.home}/jars</outputDirectory>
-                  <!-- by what is not Spark's: some of its jars are Balsa's too, and not just "provided" -->
-                  <excludeGroupIds>io.balsa,io.aeron,org.agrona,net.openhft,info.picocli,org.pcollections,com.github.jnr,org.ow2.asm,org.junit.jupiter,org.junit.platform,org.opentest4j</excludeGroupIds>
-                  <excludeArtifactIds>slf4j-nop</excludeArtifactIds>
+                  <pom>src/spark/home/pom.xml</pom>
+                  <goals><goal>clean</goal><goal>dependency:copy-dependencies</goal></goals>
+                  <properties>
+                    <spark.version>${spark.version}</spark.version>
+                    <spark.home>${spark.home}</spark.home>
+                  </properties>
+                  <noLog>true</noLog>
+                  <quiet>true</quiet>
                 </configuration>
               </execution>
             </executions>
@@ -262,7 +283,7 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <argLine>${jvm.opens} ${spark.opens} ${jvm.quiet} -ea -Xmx1g</argLine>
+              <argLine>${jvm.flags} ${spark.opens} -ea -Xmx1g</argLine>
               <environmentVariables>
                 <SPARK_HOME>${spark.home}</SPARK_HOME>
                 <SPARK_SCALA_VERSION>2.13</SPARK_SCALA_VERSION>
@@ -271,10 +292,13 @@
             </configuration>
           </plugin>
           <plugin>
-            <!-- the shell brings what Spark needs -->
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <environmentVariables><SPARK_HOME>${spark.home}</SPARK_HOME></environmentVariables>
+              <argLine>${jvm.flags} ${spark.opens} ${test.jvm} -ea -Xmx1g</argLine>
+              <environmentVariables>
+                <SPARK_HOME>${spark.home}</SPARK_HOME>
+                <SPARK_LOCAL_IP>127.0.0.1</SPARK_LOCAL_IP>
+              </environmentVariables>
             </configuration>
           </plugin>
         </plugins>

@@ -10,6 +10,8 @@
   <artifactId>transport-aeron</artifactId>
   <properties>
     <module.name>io.balsa.aeron</module.name>
+    <test.quick>AeronTransportTest,GatesTest,MutantsTest#everyQuoteIsCurrent</test.quick>
+    <signatures.packages>-PackageWithoutSubpackages io.balsa.aeron</signatures.packages>
     <!-- the optimising compiler is what makes a round trip free of garbage -->
     <test.compiler/>
   </properties>
@@ -18,6 +20,8 @@
     <dependency><groupId>io.balsa</groupId><artifactId>engine</artifactId></dependency>
     <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
     <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <profiles>

@@ -12,6 +12,7 @@
   <description>A member of a Raft group on disk and UDP, started from one description: what a service depends on.</description>
   <properties>
     <module.name>io.balsa.node</module.name>
+    <test.quick>LocalGroupTest</test.quick>
   </properties>
 
   <dependencies>
@@ -20,4 +21,15 @@
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- so that a build without tests (-Dmaven.test.skip) does not build the kit either -->
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -15,7 +15,11 @@ NEEDED=21
 EX_UNAVAILABLE=69
 
 # The JVM decodes its arguments by the locale; in this one, UTF-8 survives whatever the caller's locale is.
-LC_ALL=C.UTF-8
+system=$(uname -s 2>/dev/null || :)
+case $system in
+  Darwin) LC_ALL=en_US.UTF-8 ;; # older versions of macOS lack the other
+  *) LC_ALL=C.UTF-8 ;;
+esac
 export LC_ALL
 
 # A file that is opened later must not take the place of a stream that the caller has closed: what is meant for the
@@ -150,7 +154,7 @@ build() {
     esac
     JAVA_HOME=$(dirname "$(dirname "$java")") \
       mvn -q -B -f "$root/pom.xml" -pl "$module" -am package -Dmaven.test.skip=true \
-        '-Derrorprone.options=-XepExcludedPaths:.*' -Dstyle.skip=true -Dsignatures.skip=true "$@" >"$log" 2>&1 || {
+        -Dsignatures.skip=true "$@" >"$log" 2>&1 || {
         grep '^\[ERROR\]' "$log" | head -n 5 >&2 || :
         fail "the build failed; the whole log is $log"
       }
@@ -197,6 +201,9 @@ check_options() {
   }
 }
 
+case $system in
+  MINGW* | MSYS* | CYGWIN*) fail "it does not run on Windows itself: use WSL 2, with this folder on its Linux file system" ;;
+esac
 case $root in
   *:*) fail "Java takes the colon in $root for the end of a path: move that folder to a path without one" ;;
 esac

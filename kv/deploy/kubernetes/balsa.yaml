@@ -55,6 +55,7 @@ metadata:
 spec:
   serviceName: balsa-peers
   replicas: 3 # as many as 'members' names; scaling alone changes no membership
+  # A rollout heeds no disruption budget, and may stop a pod while another is down: 'balsa status --check --all' first.
   podManagementPolicy: Parallel # the first pod needs the second to become ready
   minReadySeconds: 10
   selector:
@@ -95,6 +96,8 @@ spec:
               value: balsa-$(BALSA_NODE_ID).balsa-peers.$(NAMESPACE).svc:7400
             - name: BALSA_CLUSTER # for commands under 'kubectl exec'
               value: balsa-0.balsa-peers:7400,balsa-1.balsa-peers:7400,balsa-2.balsa-peers:7400
+            - name: BALSA_CLUSTER_KEY_FILE # likewise
+              value: /etc/balsa/secret/cluster.key
             - name: BALSA_OPTS
               value: -Xmx1g
           ports:

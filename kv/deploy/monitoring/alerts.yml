@@ -89,3 +89,33 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} will soon refuse new data. Delete keys or raise the heap."
+      - alert: BalsaClocksDisagree
+        expr: abs(raft_peer_clock_offset_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clocks of node {{ $labels.peer }} and of {{ $labels.instance }} differ. Synchronise them."
+      - alert: BalsaClusterTimeWrong
+        expr: abs(raft_cluster_time_offset_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster time differs from the clock of {{ $labels.instance }}. Its log says what to do."
+      - alert: BalsaNotReady
+        expr: raft_ready == 0 unless raft_has_leader == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs, but does not serve or vote. Its /ready says why."
+      - alert: BalsaCertificateEnds
+        expr: kv_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} ends within two weeks. Renew it."
+      - alert: BalsaFewDescriptors
+        expr: process_open_fds / process_max_fds > 0.9 and raft_live
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of file descriptors. Raise its limit."

@@ -27,7 +27,7 @@
       <type name="from" primitiveType="uint16"/>
       <type name="to" primitiveType="uint16"/>
       <type name="reserved" primitiveType="uint32"
-            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2"/>
+            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials and Seats. In a Forward, bit 0: the sender takes a ForwardRefusal"/>
     </composite>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="NO">0</validValue>
@@ -45,6 +45,20 @@
     <enum name="StandingHere" encodingType="uint8" description="What the receiver is, by a configuration it lacks">
       <validValue name="UNKNOWN">0</validValue>
       <validValue name="REMOVED">1</validValue>
+    </enum>
+    <enum name="ChangeKind" encodingType="uint8">
+      <validValue name="ADD">0</validValue>
+      <validValue name="ADD_LEARNER">1</validValue>
+      <validValue name="REPLACE">2</validValue>
+      <validValue name="REMOVE">3</validValue>
+      <validValue name="MOVE">4</validValue>
+      <validValue name="CANCEL">5</validValue>
+      <validValue name="UPGRADE">6</validValue>
+    </enum>
+    <enum name="ChangeVerdict" encodingType="uint8">
+      <validValue name="ASK_AGAIN" description="number: the turn to name">0</validValue>
+      <validValue name="DONE" description="number: the entry; bytes: its membership">1</validValue>
+      <validValue name="REFUSED" description="bytes: the reason, UTF-8">2</validValue>
     </enum>
   </types>
 
@@ -181,6 +195,33 @@
     <data name="part" id="5" type="varDataEncoding"/>
   </sbe:message>
 
+  <sbe:message name="ForwardRefusal" id="17" sinceVersion="3" description="The leader lacks the memory for an entry; only where the reserved field of its Forward had bit 0">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="origin" id="2" type="int64" description="as in the entry"/>
+    <field name="ticket" id="3" type="int64"/>
+  </sbe:message>
+
+  <sbe:message name="ChangeRequest" id="15" sinceVersion="3" description="To a leader that knows level 4; repeated until it is answered">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="term" id="2" type="int64"/>
+    <field name="ticket" id="3" type="int64" description="of the sender's run, rising"/>
+    <field name="firstOpen" id="4" type="int64" description="the sender waits for no lower ticket"/>
+    <field name="turn" id="5" type="int64" description="as the leader has told it; 0 before"/>
+    <field name="kind" id="6" type="ChangeKind"/>
+    <field name="member" id="7" type="int32"/>
+    <field name="leaving" id="8" type="int32"/>
+    <data name="address" id="9" type="varAsciiEncoding"/>
+  </sbe:message>
+  <sbe:message name="ChangeAnswer" id="16" sinceVersion="3" description="Only to the sender of a ChangeRequest">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="term" id="2" type="int64"/>
+    <field name="ticket" id="3" type="int64"/>
+    <field name="number" id="4" type="int64"/>
+    <field name="verdict" id="5" type="ChangeVerdict"/>
+    <field name="wholeLength" id="6" type="int32" description="of the bytes; most answers have one part"/>
+    <field name="partOffset" id="7" type="int32"/>
+    <data name="part" id="8" type="varDataEncoding"/>
+  </sbe:message>
   <sbe:message name="InstallSnapshot" id="7" description="Figure 13, InstallSnapshot RPC; no bytes: asks how far it got">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="term" id="2" type="int64"/>

@@ -45,7 +45,7 @@
     <field name="client" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64" description="1, 2, 3, ... within the session"/>
     <field name="acknowledged" id="3" type="int64" description="the client holds the replies up to here"/>
-    <field name="number" id="4" type="int64" description="INCRBY: what to add; from CALL on: Needs; else 0"/>
+    <field name="number" id="4" type="int64" description="INCRBY: what to add; from CALL on: Needs; upper half: see Command.allowing"/>
     <field name="op" id="5" type="OpCode"/>
     <group name="arguments" id="6" dimensionType="groupSizeEncoding">
       <data name="bytes" id="7" type="varDataEncoding"/>

@@ -40,12 +40,12 @@
     <field name="reduces" id="2" type="int32"/>
     <field name="maxAttempts" id="3" type="int32" description="a task that failed so often ends the job"/>
     <field name="flags" id="4" type="uint8" description="1: leases run from the claim and are not renewed; 2: backup tasks"/>
-    <group name="splits" id="5" dimensionType="groupSizeEncoding" description="one for each map">
+    <group name="splits" id="5" dimensionType="groupSizeEncoding" description="one for each map; none with a plan">
       <field name="from" id="6" type="int64"/>
       <field name="to" id="7" type="int64"/>
       <data name="file" id="8" type="varDataEncoding"/>
     </group>
-    <data name="spec" id="9" type="varDataEncoding"/>
+    <data name="spec" id="9" type="varDataEncoding" description="from level 3 on behind a plan, see EncodedSpec"/>
   </sbe:message>
 
   <sbe:message name="Claim" id="2" description="A slot of a worker asks for a task">
@@ -61,7 +61,7 @@
     <field name="recordsIn" id="4" type="int64"/>
     <field name="recordsOut" id="5" type="int64"/>
     <field name="skipped" id="6" type="int64"/>
-    <group name="runs" id="7" dimensionType="groupSizeEncoding" description="one for each reduce">
+    <group name="runs" id="7" dimensionType="groupSizeEncoding" description="one if indexed, else one for each reduce">
       <field name="bytes" id="8" type="int64"/>
       <field name="crc" id="9" type="int32"/>
     </group>
@@ -136,6 +136,10 @@
     <field name="kind" id="6" type="Kind"/>
   </sbe:message>
 
+  <sbe:message name="Forget" id="11" description="From level 3 on: a job that has ended makes room for others">
+    <field name="job" id="1" type="int64"/>
+  </sbe:message>
+
   <!-- Questions that leave nothing in the log. -->
 
   <sbe:message name="Renew" id="20" description="A worker tells what it runs: its leases begin anew">
@@ -159,7 +163,7 @@
     <field name="task" id="2" type="int32"/>
     <field name="attempt" id="3" type="int32"/>
     <field name="flags" id="4" type="uint8" description="as in Submit"/>
-    <field name="from" id="5" type="int64" description="of the split, as the next two"/>
+    <field name="from" id="5" type="int64" description="of the split, as the next two; unused with a plan"/>
     <field name="to" id="6" type="int64"/>
     <data name="file" id="7" type="varDataEncoding"/>
     <data name="spec" id="8" type="varDataEncoding"/>
@@ -212,7 +216,8 @@
       <field name="workers" id="5" type="int32" description="with a task of this job now"/>
       <field name="ageMs" id="6" type="int64" description="since this leader first saw it; an ended one: its time in all"/>
       <field name="etaMs" id="7" type="int64" description="how long it may last yet; -1 if unknown"/>
-      <group name="phases" id="8" dimensionType="groupSizeEncoding" description="map, then reduce">
+      <group name="phases" id="8" dimensionType="groupSizeEncoding"
+             description="map, reduce, and in newer versions the input, with its files as tasks, and its bytes">
         <field name="tasks" id="9" type="int32"/>
         <field name="done" id="10" type="int32"/>
         <field name="running" id="11" type="int32"/>

@@ -136,3 +136,45 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="BalsaInsufficientMembers"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_clock_offset_seconds{peer="1"}', values: 0x9 -60x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaClocksDisagree"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_cluster_time_offset_seconds', values: 0x9 3600x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaClusterTimeWrong"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_ready', values: 1x9 0x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaNotReady"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'kv_tls_expiry_timestamp_seconds', values: 9000000x9 900000x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaCertificateEnds"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'process_open_fds', values: 100x9 1000x40}
+      - {series: 'process_max_fds', values: 1024x50}
+      - {series: 'raft_live', values: 1x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaFewDescriptors"}', value: 1}]

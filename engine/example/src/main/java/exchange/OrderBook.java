@@ -1,11 +1,10 @@
 package exchange;
 
 import java.util.Comparator;
-import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.Iterator;
 
 import io.balsa.typed.TypedMachine;
+import org.pcollections.TreePSet;
 
 /** Matches limit orders by price, then by arrival. */
 final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Receipt, OrderBook.State> {
@@ -20,51 +19,52 @@ final class OrderBook implements TypedMachine<OrderBook.Command, OrderBook.Recei
         }
     }
     record Receipt(long order, long filled, boolean cancelled) {}
-    record Order(long id, Side side, long price, long quantity) {}
-    record State(long lastId, List<Order> orders) {}
+    record State(long lastId, TreePSet<Order> orders) {} // persistent, so a snapshot copies nothing
+    record Order(long id, Side side, long price, long quantity) implements Comparable<Order> {
+        /** Sorts bids before asks, and on each side the next to trade first. */
+        private static final Comparator<Order> RANK = Comparator.comparing(Order::side)
+            .thenComparingLong(o -> o.side == Side.BUY ? -o.price : o.price).thenComparingLong(Order::id);
 
-    private static final Comparator<Order> BY_PRICE = Comparator.comparingLong(Order::price);
-    private final TreeSet<Order> bids = new TreeSet<>(BY_PRICE.reversed().thenComparingLong(Order::id));
-    private final TreeSet<Order> asks = new TreeSet<>(BY_PRICE.thenComparingLong(Order::id));
+        @Override
+        public int compareTo(Order other) { return RANK.compare(this, other); }
+    }
+
+    private TreePSet<Order> orders = TreePSet.empty();
     private long lastId;
 
     @Override
     public Receipt apply(Command command) {
         return switch (command) {
             case Place(Side side, long price, long quantity) -> match(new Order(++lastId, side, price, quantity));
-            case Cancel(long id) ->
-                new Receipt(id, 0, bids.removeIf(o -> o.id == id) || asks.removeIf(o -> o.id == id));
+            case Cancel(long id) -> new Receipt(id, 0, orders.stream().filter(order -> order.id == id).findFirst()
+                .map(order -> rest(order, 0)).isPresent());
         };
     }
 
     private Receipt match(Order order) {
-        final TreeSet<Order> other = order.side == Side.BUY ? asks : bids;
+        final Side other = order.side == Side.BUY ? Side.SELL : Side.BUY;
+        final Order top = new Order(0, other, other == Side.BUY ? Long.MAX_VALUE : 0, 0);
+        final Iterator<Order> offers = orders.subSet(top, new Order(order.id, other, order.price, 0)).iterator();
         long left = order.quantity;
-        while (left > 0 && other.lower(order) != null) { // an older order at this price or a better one
-            final Order best = other.pollFirst();
+        while (left > 0 && offers.hasNext()) { // an older order at this price or a better one
+            final Order best = offers.next();
             final long traded = Math.min(left, best.quantity);
             rest(best, best.quantity - traded);
             left -= traded;
         }
-        rest(order, left);
-        return new Receipt(order.id, order.quantity - left, false);
+        return new Receipt(order.id, order.quantity - rest(order, left), false);
     }
 
-    private void rest(Order order, long quantity) {
-        if (quantity > 0) {
-            (order.side == Side.BUY ? bids : asks).add(new Order(order.id, order.side, order.price, quantity));
-        }
-    }
-
-    @Override
-    public State snapshot() {
-        return new State(lastId, Stream.concat(bids.stream(), asks.stream()).toList());
+    /** Leaves this much of an order in the book, and returns it. */
+    private long rest(Order order, long quantity) {
+        orders = orders.minus(order);
+        orders = quantity == 0 ? orders : orders.plus(new Order(order.id, order.side, order.price, quantity));
+        return quantity;
     }
 
     @Override
-    public void restore(State state) {
-        List.of(bids, asks).forEach(TreeSet::clear);
-        lastId = state.lastId;
-        state.orders.forEach(order -> rest(order, order.quantity));
-    }
+    public State snapshot() { return new State(lastId, orders); }
+
+    @Override
+    public void restore(State state) { lastId = state.lastId; orders = state.orders; }
 }

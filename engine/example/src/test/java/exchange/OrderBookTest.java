@@ -2,6 +2,8 @@ package exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -28,7 +30,18 @@ class OrderBookTest {
         assertEquals(new Receipt(6, 0, false), book.apply(new Place(Side.BUY, 101, 2)));
         assertEquals(new Receipt(7, 1, false), book.apply(new Place(Side.SELL, 101, 1)));
         assertEquals(List.of(new Order(6, Side.BUY, 101, 1), new Order(4, Side.SELL, 102, 5)),
-            book.snapshot().orders());
+            List.copyOf(book.snapshot().orders()));
+    }
+
+    @Test
+    void aSnapshotWithAListOfOrdersOpens() throws IOException {
+        record Listed(long lastId, List<Order> orders) {}
+        final Listed old = new Listed(7, List.of(new Order(6, Side.BUY, 101, 1), new Order(4, Side.SELL, 102, 5)));
+        final OrderBook book = new OrderBook();
+        TypedNode.stateMachine(book).restore(new ByteArrayInputStream(RecordCodec.of(Listed.class).encode(old)));
+        final OrderBook.State frozen = book.snapshot();
+        assertEquals(new Receipt(8, 5, false), book.apply(new Place(Side.BUY, 102, 9)));
+        assertEquals(old.orders(), List.copyOf(frozen.orders()));
     }
 
     /** Fails when members reply differently, for instance because a snapshot lacks a field. */

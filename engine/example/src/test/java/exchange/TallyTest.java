@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -22,6 +21,7 @@ import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pcollections.TreePMap;
 
 /** The smallest replicated state, as the documentation quotes it. */
 @Timeout(120)
@@ -30,13 +30,18 @@ class TallyTest {
 
     sealed interface Command {}
     record Add(String name, long amount) implements Command { Add { Objects.requireNonNull(name); } }
-    static final class Tally implements TypedMachine<Command, Long, Map<String, Long>> {
-        Map<String, Long> sums = new TreeMap<>();
+    static final class Tally implements TypedMachine<Command, Long, TreePMap<String, Long>> {
+        TreePMap<String, Long> sums = TreePMap.empty(); // persistent, so a snapshot copies nothing
         public Long apply(Command command) {
-            return switch (command) { case Add add -> sums.merge(add.name(), add.amount(), Long::sum); };
+            return switch (command) { case Add(String name, long amount) -> add(name, amount); };
         }
-        public Map<String, Long> snapshot() { return new TreeMap<>(sums); }
-        public void restore(Map<String, Long> state) { sums = new TreeMap<>(state); }
+        long add(String name, long amount) {
+            long sum = sums.getOrDefault(name, 0L) + amount;
+            sums = sums.plus(name, sum);
+            return sum;
+        }
+        public TreePMap<String, Long> snapshot() { return sums; }
+        public void restore(TreePMap<String, Long> state) { sums = state; }
     }
 
     @Test

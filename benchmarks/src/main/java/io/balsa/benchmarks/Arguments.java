@@ -23,10 +23,6 @@ record Arguments(boolean quick, List<String> words, CommandLineOptions given) {
     static final String USAGE = "jmh [--quick] [--json FILE] [JMH's options, which -h lists] [REGEX ...]";
 
     private static final String QUICK_BENCHMARKS = "\\.(Commit|Read)(Latency|Throughput)\\.|" + Table.FLOOR;
-    private static final List<String> JVM_FLAGS = List.of("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-        "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED", "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
-        "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--enable-native-access=ALL-UNNAMED", "-Xmx1g",
-        "-XX:+IgnoreUnrecognizedVMOptions", "--sun-misc-unsafe-memory-access=allow");
 
     static Arguments parse(List<String> args) throws CommandLineOptionException {
         boolean quick = false;
@@ -89,7 +85,8 @@ record Arguments(boolean quick, List<String> words, CommandLineOptions given) {
 
     /** The user's flags come last, and so prevail. */
     private String[] jvmFlags() {
-        final List<String> flags = new ArrayList<>(JVM_FLAGS);
+        final List<String> flags = new ArrayList<>(JvmArguments.ofBalsa());
+        flags.add("-Xmx1g");
         flags.add("-D" + Scratch.BASE + '=' + Scratch.base());
         flags.addAll(given.getJvmArgsAppend().orElse(List.of()));
         return flags.toArray(String[]::new);

@@ -7,7 +7,7 @@ import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 
-/** Times one command at a time, from the call at the leader to its answer: durable on a majority and applied. */
+/** Times one command at a time, from the call to its answer: durable on a majority and applied. */
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CommitLatency {
@@ -27,5 +27,11 @@ public class CommitLatency {
     @Call("TypedNode.submit")
     public void submit(TypedLeader leader) {
         leader.submit.run();
+    }
+
+    @Benchmark
+    @Call("TypedNode.submit at a follower")
+    public void submitAtFollower(TypedLeader group) {
+        group.submitAtFollower.run();
     }
 }

@@ -10,7 +10,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Counts commits a second at the leader, with a fixed number of commands under way. */
+/** Counts commits a second, with a fixed number of commands under way. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
@@ -35,5 +35,11 @@ public class CommitThroughput {
     @Call("TypedNode.submit, virtual threads")
     public void submit(TypedLeader leader, VirtualCallers callers) {
         callers.countOne(outstanding, leader.submit);
+    }
+
+    @Benchmark
+    @Call("TypedNode.submit at a follower, virtual threads")
+    public void submitAtFollower(TypedLeader group, VirtualCallers callers) {
+        callers.countOne(outstanding, group.submitAtFollower);
     }
 }

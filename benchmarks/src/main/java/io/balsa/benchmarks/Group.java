@@ -1,8 +1,10 @@
 package io.balsa.benchmarks;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
+import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.RaftNode;
 
@@ -14,10 +16,15 @@ public final class Group implements AutoCloseable {
 
     /** Starts {@code size} nodes on free ports. */
     public Group(int size) {
+        this(size, member -> member);
+    }
+
+    /** Starts nodes whose descriptions {@code options} has changed. */
+    Group(int size, UnaryOperator<BalsaNode> options) {
         NodeLogs.warningsOnly();
         this.size = size;
         members = LocalGroup.start(size, scratch.resolve("group"),
-            member -> member.start((index, term, command, offset, length) -> null));
+            member -> options.apply(member).start((index, term, command, offset, length) -> null));
     }
 
     /** Waits until all nodes follow one leader. */

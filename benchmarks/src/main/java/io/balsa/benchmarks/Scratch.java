@@ -8,13 +8,13 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** A directory on the disk to be measured, gone afterwards: under {@code -Dbalsa.bench.dir}, else the working one. */
-final class Scratch implements AutoCloseable {
+public final class Scratch implements AutoCloseable {
     /** Where the scratch directory is made. */
     static final String BASE = "balsa.bench.dir";
 
     private final Path path;
 
-    Scratch() {
+    public Scratch() {
         try {
             path = Files.createTempDirectory(base(), "balsa-bench-");
         } catch (IOException e) {
@@ -26,7 +26,7 @@ final class Scratch implements AutoCloseable {
         return Path.of(System.getProperty(BASE, ".")).toAbsolutePath();
     }
 
-    Path resolve(String name) {
+    public Path resolve(String name) {
         return path.resolve(name);
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import org.jspecify.annotations.NullMarked;
@@ -35,13 +36,17 @@ public sealed interface Change {
     record Move(int id, String address) implements Change {
     }
 
-    /** Abandons the newcomers that are still catching up, and keeps the members that they were to replace. */
+    /**
+     * Abandons the newcomers that are still catching up, and keeps the members that they were to replace. A learner
+     * that was to vote stays a learner. So does a newcomer that has answered, once the log is compacted and no
+     * longer tells the two apart. Once the newcomers vote it is too late, and refused.
+     */
     record Cancel() implements Change {
     }
 
     /**
-     * The group uses what all its members know: entries and snapshots of {@link Membership#NEWEST_LEVEL}, which
-     * programs of the first level refuse. A group that is new does so by itself. All other changes need it.
+     * Raises the group to the leader's newest level, in one step; older programs then refuse its data. Every member
+     * must answer and know that level. A new group does this by itself. All other changes need {@link Levels#MEMBERS}.
      */
     record Upgrade() implements Change {
     }
@@ -86,13 +91,13 @@ public sealed interface Change {
         final boolean settled = now.members().stream().noneMatch(member -> member.voted() || member.willVote());
         return switch (this) {
             case Add add -> settled && now.find(add.id).filter(Member::votes).isPresent();
-            case AddLearner add -> now.find(add.id).isPresent();
+            case AddLearner add -> now.find(add.id).filter(Change::isLearner).isPresent();
             case Replace replace -> settled && now.find(replace.id).filter(Member::votes).isPresent()
                 && now.find(replace.leaving).isEmpty();
             case Remove remove -> settled && now.find(remove.id).isEmpty();
             case Move move -> now.find(move.id).filter(member -> member.address().equals(move.address)).isPresent();
-            case Cancel cancel -> now.members().stream().noneMatch(Member::willVote);
-            case Upgrade upgrade -> now.level() >= Membership.NEWEST_LEVEL;
+            case Cancel cancel -> settled;
+            case Upgrade upgrade -> now.level() >= Levels.newest();
         };
     }
 
@@ -105,14 +110,18 @@ public sealed interface Change {
     default Membership from(Membership now) {
         return switch (this) {
             case Add add -> voting(joined(now, add.id, add.address), Optional.of(add.id), Optional.empty());
-            case AddLearner add -> joined(now, add.id, add.address);
+            case AddLearner add -> {
+                require(now.find(add.id).filter(Member::votes).isEmpty(), "node " + add.id + " votes, and cannot become"
+                    + " a learner: remove it, and add a learner with an empty directory");
+                yield joined(now, add.id, add.address);
+            }
             case Replace replace -> {
-                requireMember(now, replace.leaving);
-                if (replace.leaving == replace.id) {
-                    throw new IllegalArgumentException(
-                        "node " + replace.id + " cannot take its own place: start it with BalsaNode.rebuild(true), or "
-                            + "give the new machine another id");
-                }
+                require(requireMember(now, replace.leaving).votes(), "node " + replace.leaving + " has no vote to pass"
+                    + " on: add node " + replace.id + " as a learner, and remove node " + replace.leaving);
+                require(replace.leaving != replace.id, "node " + replace.id + " cannot take its own place: start it"
+                    + " with BalsaNode.rebuild(true), or give the new machine another id");
+                require(now.find(replace.id).filter(Member::votes).isEmpty(), "node " + replace.id + " votes already:"
+                    + " give the new machine an unused id, or remove node " + replace.leaving + " to shrink the group");
                 yield voting(joined(now, replace.id, replace.address), Optional.of(replace.id),
                     Optional.of(replace.leaving));
             }
@@ -122,8 +131,18 @@ public sealed interface Change {
                 yield changed(now, member -> member.id() == move.id ? member.withAddress(move.address) : member);
             }
             case Cancel cancel -> withoutNewcomers(now);
-            case Upgrade upgrade -> now.withLevel(Membership.NEWEST_LEVEL);
+            case Upgrade upgrade -> now.withLevel(Levels.newest());
         };
+    }
+
+    private static boolean isLearner(Member member) {
+        return !member.votes() && !member.voted() && !member.willVote();
+    }
+
+    private static void require(boolean holds, String refusal) {
+        if (!holds) {
+            throw new IllegalArgumentException(refusal);
+        }
     }
 
     private static Member requireMember(Membership now, int id) {

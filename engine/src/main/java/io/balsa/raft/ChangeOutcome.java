@@ -14,7 +14,11 @@ public sealed interface ChangeOutcome {
     record Done(long index, Membership members) implements ChangeOutcome {
     }
 
-    /** This node is not the leader; the hint is the last known leader, or {@link Outcome.Rejected#NO_LEADER}. */
+    /**
+     * Nothing was changed: this node is not the leader, and could not pass the change on. It knows no leader, was
+     * removed, or the leader runs a version before level 4. The hint is the last known leader, or
+     * {@link Outcome.Rejected#NO_LEADER}.
+     */
     record NotLeader(int leaderHint) implements ChangeOutcome {
     }
 

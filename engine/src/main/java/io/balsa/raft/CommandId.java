@@ -25,7 +25,8 @@ public record CommandId(long session, long sequence, long firstUnanswered) {
         this(session, sequence, sequence);
     }
 
-    static boolean areInRange(long sequence, long firstUnanswered) {
+    /** Returns whether the constructor accepts these numbers. */
+    public static boolean areInRange(long sequence, long firstUnanswered) {
         return firstUnanswered >= 1 && firstUnanswered <= sequence;
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;

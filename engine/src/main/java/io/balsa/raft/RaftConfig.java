@@ -28,7 +28,8 @@ import org.jspecify.annotations.NullMarked;
  * @param windowBytes       per follower, how many bytes of entries may be sent and not yet durable over there, beside
  *                          those that the transport is still delivering; at least 64 KiB, 4 MiB by default
  * @param proposalBytes     how many bytes of commands may wait for the loop thread; a power of two, 16 MiB by
- *                          default; at least 8 times ({@code maxCommandBytes} + 64), for the ring that holds them
+ *                          default; at least 8 times ({@code maxCommandBytes} + 64), for the ring that holds them,
+ *                          which starts at 1 MiB and grows under load
  * @param maxPending        how many commands and reads may be under way at once, and as many submitted ones; 1 to
  *                          1,048,576, 65,536 by default; more are refused, which bounds memory and waiting
  * @param applyBudget       how long one duty cycle may spend applying entries (at least one is applied); 500

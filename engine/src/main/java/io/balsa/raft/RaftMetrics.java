@@ -15,11 +15,31 @@ import org.jspecify.annotations.NullMarked;
  * @param leaderCommitIndex the commit index of a leader that is alive; empty while this node knows of no such leader
  * @param stages            the durations of sampled commands, by {@link RaftStatus.Stage#name}
  * @param followers         the other members, while this node leads
+ * @param clockOffsets      how the wall clocks differ, while this node leads a group that is told the time
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                           Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                          List<Follower> followers) {
+                          List<Follower> followers, ClockOffsets clockOffsets) {
+    /** Makes metrics without offsets of clocks. */
+    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
+                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
+                       List<Follower> followers) {
+        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
+            ClockOffsets.NONE);
+    }
+
+    /**
+     * Says how far other clocks are ahead of this node's wall clock; negative where they are behind.
+     *
+     * @param dateMs  the group's date; empty while too few clocks are known
+     * @param peersMs the clocks of the members that answer, by node id
+     */
+    public record ClockOffsets(OptionalLong dateMs, Map<Integer, Long> peersMs) {
+        /** Nothing is known. */
+        public static final ClockOffsets NONE = new ClockOffsets(OptionalLong.empty(), Map.of());
+    }
+
     /**
      * Counts elections.
      *

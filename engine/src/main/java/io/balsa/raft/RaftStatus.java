@@ -28,7 +28,8 @@ import org.jspecify.annotations.NullMarked;
  * @param failure        why the node stopped by itself, if it did
  * @param members        the members according to this node's log, and which entry says so; a change of them is under
  *                       way while some {@link Membership.Member#voted} or {@link Membership.Member#willVote}
- * @param removed        whether this node was removed from the group
+ * @param removed        whether this node has proof that its directory was removed, replaced or founded a second time;
+ *                       {@code quorumTrouble} then says what to do
  */
 @NullMarked
 public record RaftStatus(int nodeId, Role role, long term, int leaderId, long lastIndex, long durableIndex,
@@ -79,7 +80,8 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
     }
 
     /**
-     * Calls of the state machine that took longer than half a heartbeat interval.
+     * Calls of the state machine that took longer than half a heartbeat interval. A pause of the whole process that
+     * exceeds two intervals is left out.
      *
      * @param count     how many, the one under way included
      * @param longestMs the longest of them in milliseconds, the one under way included

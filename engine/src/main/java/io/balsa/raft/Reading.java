@@ -26,7 +26,10 @@ public final class Reading {
     public static final Reading LEADER = new Reading(-1, "LEADER");
     /** Everything that was committed before the question, at any member of the group, learners too. */
     public static final Reading ANYWHERE = new Reading(0, "ANYWHERE");
-    /** Whatever this member has applied, also where it is cut off from the others. */
+    /**
+     * Whatever this member has applied, also where it is cut off from the others. After a start it waits for the state
+     * of the last clean stop, or of the newest snapshot if that is newer.
+     */
     public static final Reading STALE = new Reading(Long.MAX_VALUE, "STALE");
 
     private final long maxAgeNs;
@@ -55,8 +58,11 @@ public final class Reading {
         return maxAgeNs > 0 && maxAgeNs < STALE.maxAgeNs ? Optional.of(Duration.ofNanos(maxAgeNs)) : Optional.empty();
     }
 
-    /** 0: everything that is committed now; negative: and only the leader may say so. */
-    long maxAgeNs() {
+    /**
+     * Returns the greatest age in nanoseconds, without allocation: negative for {@link #LEADER}, 0 for
+     * {@link #ANYWHERE}, {@link Long#MAX_VALUE} for {@link #STALE}.
+     */
+    public long maxAgeNs() {
         return maxAgeNs;
     }
 

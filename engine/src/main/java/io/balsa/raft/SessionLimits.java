@@ -22,7 +22,8 @@ public record SessionLimits(int sessions, int replies) {
         }
     }
 
-    static boolean areInRange(int sessions, int replies) {
+    /** Returns whether the constructor accepts these numbers. */
+    public static boolean areInRange(int sessions, int replies) {
         return sessions >= 1 && sessions <= 1 << 20 && replies >= 1 && replies <= 1 << 24;
     }
 }

@@ -56,8 +56,8 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
 
     /** Why a command was never sent. */
     enum Reason {
-        /** The time ran out before a leader could be given the command. */
-        NO_LEADER("no leader was reached in time; check that a majority of the members runs"),
+        /** The time ran out before a leader could be given the command, or this member was removed. */
+        NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
         /** The time ran out while the group was at level 1, or a member lacked sessions. */
         NOT_UPGRADED("start all members with ExactlyOnce; a group of level 1 also needs Change.upgrade()"),
         /** Too many commands or bytes are under way at this member. */
@@ -66,7 +66,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         TOO_LARGE("it is longer than maxCommandBytes allows"),
         /** The time ran out while this member led with a full disk. */
         DISK_FULL("the leader's disk is full; free some space"),
-        /** The node is closed or has stopped. */
+        /** The node is stopping, is closed or has stopped. */
         STOPPED("the node has stopped"),
         /** The calling thread was interrupted. */
         INTERRUPTED("the caller was interrupted");

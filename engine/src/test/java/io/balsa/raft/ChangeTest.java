@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import org.junit.jupiter.api.DisplayName;

@@ -7,9 +7,14 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,11 +25,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import org.junit.jupiter.api.Test;
@@ -33,9 +38,15 @@ import org.junit.jupiter.api.Test;
 final class TidyTest {
     private static final String CORE = "io.balsa.raft.core..";
     private static final String SPI = "io.balsa.raft.spi..";
+    private static final String API = "io.balsa.raft";
+    private static final String INTERNAL = API + ".internal";
+    /** From the bottom up. The API's values lie below the runtime, its facades above all. */
+    private static final List<String> LAYERS = List.of(API + ".spi", API + ".core", API + ".wire", API,
+        INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer", INTERNAL + ".call", INTERNAL + ".session",
+        INTERNAL + ".snapshot", INTERNAL + ".apply", INTERNAL);
+    private static final Pattern FACADES = Pattern.compile(API + "\\.(RaftNode|RaftAgent|ExactlyOnce)\\b.*");
     private static final JavaClasses ENGINE = new ClassFileImporter()
-        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-        .importPackages("io.balsa.raft");
+        .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation());
     private static final Set<String> IMPURE_TYPES = Set.of(
         "java.lang.Thread", "java.lang.ThreadLocal", "java.lang.Runtime", "java.lang.Process",
         "java.lang.ProcessBuilder", "java.util.Random", "java.util.SplittableRandom", "java.util.UUID",
@@ -47,7 +58,7 @@ final class TidyTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final List<String> MODULES =
         List.of("engine", "engine/testkit", "engine/tests", "engine/node", "transport-aeron", "log-mmap", "kv",
-            "engine/monitor", "mapreduce", "engine/typed", "benchmarks");
+            "engine/monitor", "engine/cli", "mapreduce", "engine/typed", "benchmarks");
 
     @Test
     void theCoreNeedsTheLanguageAndItselfOnly() {
@@ -80,8 +91,60 @@ final class TidyTest {
     }
 
     @Test
-    void noTwoPackagesOfTheEngineNeedEachOther() {
-        slices().matching("io.balsa.(**)").should().beFreeOfCycles().check(ENGINE);
+    void aLayerUsesOnlyThoseBelowIt() {
+        assertEquals(List.of(), ENGINE.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .filter(tie -> tie.getTargetClass().getPackageName().startsWith(API))
+            .filter(tie -> layerOf(tie.getTargetClass()) > layerOf(tie.getOriginClass()))
+            .map(Dependency::getDescription).toList());
+
+        // javac copies constants, so that a class does not show whose it uses
+        for (final Path file : sources("engine", "main").toList()) {
+            final String path = ROOT.resolve("engine/src/main/java").relativize(file).toString();
+            final int layer = layerOf(path.replace(".java", "").replace(File.separatorChar, '.'));
+            assertFalse(importing(API, name -> layerOf(name) > layer).test(file), path + " names a layer above it");
+            assertTrue(layer == LAYERS.size() || lines(file).stream().filter(line -> !COMMENT.matcher(line).find())
+                .noneMatch(line -> line.contains("RaftNode.")), path + " uses a constant of RaftNode");
+        }
+    }
+
+    @Test
+    void noPublicSignatureShowsAnInternalType() {
+        final List<String> signatures = ENGINE.stream().filter(type -> !type.getPackageName().startsWith(INTERNAL))
+            .map(JavaClass::reflect).filter(type -> isVisible(type.getModifiers()))
+            .flatMap(TidyTest::signaturesOf).toList();
+        assertTrue(signatures.contains("public io.balsa.raft.Leadership io.balsa.raft.RaftAgent.leadership()"));
+        assertEquals(List.of(), signatures.stream().filter(signature -> signature.contains(INTERNAL)).toList());
+    }
+
+    private static Stream<String> signaturesOf(Class<?> type) {
+        return Stream.of(
+            Stream.of(type.toGenericString() + type.getGenericSuperclass() + List.of(type.getGenericInterfaces())),
+            Stream.of(type.getDeclaredFields()).filter(field -> isVisible(field.getModifiers()))
+                .map(Field::toGenericString),
+            Stream.<Executable>concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
+                .filter(code -> isVisible(code.getModifiers())).map(Executable::toGenericString))
+            .flatMap(signatures -> signatures);
+    }
+
+    private static boolean isVisible(int modifiers) {
+        return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+    }
+
+    @Test
+    void otherModulesUseNothingInternal() {
+        assertEquals(List.of(), mainSources().filter(file -> !file.startsWith(ROOT.resolve("engine/src")))
+            .filter(importing(INTERNAL)).toList());
+    }
+
+    private static int layerOf(JavaClass type) {
+        return layerOf(type.getBaseComponentType().getName());
+    }
+
+    /** Returns the place in {@link #LAYERS} of a package, or of a class by its full name. */
+    private static int layerOf(String name) {
+        final String packageName = name.replaceFirst("\\.([A-Z].*|package-info)", "");
+        assertTrue(LAYERS.contains(packageName), packageName + " is new: give it a place among the layers");
+        return FACADES.matcher(name).matches() ? LAYERS.size() : LAYERS.indexOf(packageName);
     }
 
     @Test
@@ -97,12 +160,6 @@ final class TidyTest {
                 return "classes";
             }
         }).should().beFreeOfCycles().check(ENGINE);
-
-        // javac copies constants, so that a class does not show whose it uses
-        assertEquals(List.of(), sources("engine", "main").filter(file -> !file.endsWith("RaftNode.java"))
-            .filter(file -> lines(file).stream().filter(line -> !COMMENT.matcher(line).find())
-                .anyMatch(line -> line.contains("RaftNode.")))
-            .toList());
     }
 
     @Test

@@ -3,12 +3,8 @@ package io.balsa.kv;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,11 +19,15 @@ import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.SnapshotReply;
 import io.balsa.kv.server.StatusText;
+import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvSnapshot;
+import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.MalformedStateException;
 import io.balsa.kv.store.Sessions;
 import io.balsa.mmap.SnapshotCopy;
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.node.BackupFile;
+import io.balsa.node.Rescue;
+import io.balsa.node.Restore;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -37,7 +37,6 @@ import io.balsa.raft.spi.StateMachine;
  * name is complete, verified and durable.
  */
 public final class Backup {
-    private static final String UNFINISHED = ".unfinished";
     /** As long as the client's commands wait for an answer that needs no snapshot. */
     private static final Duration QUESTION = Duration.ofSeconds(5);
     private static final Duration LOOK = Duration.ofSeconds(2);
@@ -92,10 +91,15 @@ public final class Backup {
     /** As {@link #save(Path, List, String, Duration, Credentials)}, and reports how far it is. */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
                                 Credentials credentials, Progress progress) {
-        requireAbsent(file);
         final List<HostPort> nodes = cluster.stream().map(HostPort::parse).toList();
         final Connector connector = credentials.connector();
-        final Path unfinished = begin(file);
+        return BackupFile.create(file, unfinished -> fetch(unfinished, nodes, node, timeout, connector, progress))
+            .in(file);
+    }
+
+    private static Contents fetch(Path unfinished, List<HostPort> nodes, String node, Duration timeout,
+                                  Connector connector, Progress progress)
+        throws IOException {
         try (ClientCalls calls = new ClientCalls(nodes, shorter(QUESTION, timeout), connector);
              SnapshotFetch fetch = SnapshotFetch.open(HostPort.parse(node), timeout, connector)) {
             final OptionalLong asked = clusterId(nodes, shorter(LOOK, timeout), connector);
@@ -116,43 +120,10 @@ public final class Backup {
                     + Long.toHexString(copy.snapshot().contentHash()) + ", expected "
                     + Long.toHexString(announced.snapshot().contentHash()) + "; run it again");
             }
-            final Contents contents = contents(copy, progress).in(file);
-            copy.publish(file);
-            return contents;
+            return contents(copy, progress);
         } catch (CallException e) {
             throw KvException.of(e);
-        } catch (FileAlreadyExistsException e) {
-            throw new RaftException(exists(file), e);
-        } catch (IOException e) {
-            throw unwritable(file, e);
-        } finally {
-            deleteQuietly(unfinished);
         }
-    }
-
-    /** Makes the file that is written to: this call's own, and before a node writes its state down for nothing. */
-    private static Path begin(Path file) {
-        final Path unfinished = file.resolveSibling(file.getFileName() + "."
-            + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + UNFINISHED);
-        try {
-            return OwnerOnly.createFile(unfinished);
-        } catch (IOException e) {
-            throw unwritable(file, e);
-        }
-    }
-
-    private static RaftException unwritable(Path file, IOException e) {
-        return new RaftException(file + " cannot be written: " + e + "; check the disk's space and rights", e);
-    }
-
-    private static void requireAbsent(Path file) {
-        if (Files.exists(file)) {
-            throw new RaftException(exists(file));
-        }
-    }
-
-    private static String exists(Path file) {
-        return file + " exists; choose another name, or remove it";
     }
 
     /** The cluster of the first that answers. */
@@ -189,12 +160,17 @@ public final class Backup {
         throw new RaftException("a node does not say what can be read of it; is it of another version?");
     }
 
-    private static void deleteQuietly(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            // it is named as what it is, and no other backup writes to it
-        }
+    /**
+     * Saves all that the survivor of a lost majority holds, which may lack acknowledged writes; see {@link Rescue}.
+     *
+     * @param file must not exist
+     * @throws IllegalStateException unless the rescue confirms that the old nodes are stopped
+     * @throws RaftException         when the survivor runs or is damaged, or the file cannot be written
+     */
+    public static Contents rescue(Rescue rescue, Path file, Progress progress) {
+        progress.report("applying the survivor's log", 0, 0);
+        rescue.saveTo(file, new KvStateMachine(Sessions.Bounds.DEFAULT, HeapShare.ofThisJvm()));
+        return verify(file, progress);
     }
 
     /**
@@ -272,12 +248,16 @@ public final class Backup {
     /** Restores the first members, or with a {@code founding} as {@link #restoreMore}, and reports how far it is. */
     public static RestoredCluster restore(Path file, Map<Integer, Path> directories, SortedMap<Integer, String> members,
                                           String clusterName, OptionalLong founding, Progress progress) {
-        verify(file, progress);
-        try {
-            return RestoredCluster.from(SnapshotCopy.of(file), directories, members, clusterName,
-                founding.orElseGet(() -> new SecureRandom().nextLong()), progress);
-        } catch (IOException e) {
-            throw new RaftException("the backup cannot be restored: " + e + "; check the disk's space and rights", e);
+        final Contents backup = verify(file, progress);
+        final long named = NodeParts.clusterId(clusterName, members);
+        if (named == backup.clusterId()) {
+            throw new IllegalArgumentException("'" + clusterName + "' with these members is the cluster that " + file
+                + " is a backup of; give the new cluster another name");
         }
+        final Restore restore = Restore.of(file, members).derivedFrom(named)
+            .onProgress((id, bytes) -> progress.report("restoring node " + id, bytes, backup.bytes()));
+        founding.ifPresent(restore::founding);
+        final Restore.Group group = restore.into(directories);
+        return new RestoredCluster(group.clusterId(), group.index(), group.term(), group.founding());
     }
 }

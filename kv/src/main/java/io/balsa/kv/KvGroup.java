@@ -4,38 +4,36 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import io.balsa.cli.group.Json;
+import io.balsa.cli.group.Newcomer;
 import io.balsa.kv.client.CallException;
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.client.GroupCalls;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.GroupWords;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
-import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Membership;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members and the leader of a running cluster, through any of its nodes. Each answer describes the
- * group as a JSON object, see {@code BALSA.MEMBER} in the package's description. Every call may throw
+ * group as it is when the call ends. Every call may throw
  * {@link KvException}: {@link KvException.Refused} when nothing was changed, {@link KvException.Unknown} when a change
  * goes on and may be asked for again.
  */
 public final class KvGroup {
+    private static final Duration GLANCE = Duration.ofSeconds(2);
+
     private final List<HostPort> nodes;
+    private final Credentials credentials;
     private final GroupCalls calls;
 
     private KvGroup(List<HostPort> nodes, Duration timeout, Credentials credentials) {
         this.nodes = nodes;
+        this.credentials = credentials;
         this.calls = new GroupCalls(nodes, timeout, credentials.connector());
     }
 
@@ -59,6 +57,21 @@ public final class KvGroup {
     }
 
     /** Returns the members as the leader knows them. */
+    public GroupMembers list() {
+        return Json.read(members(), GroupMembers.class);
+    }
+
+    /** Changes the members, and waits until that is complete. */
+    public GroupMembers apply(Change change) {
+        return Json.read(change(change), GroupMembers.class);
+    }
+
+    /** Transfers leadership to this member, or else to the one that has most of the log. */
+    public GroupMembers handOver(OptionalInt to) {
+        return Json.read(moveLeader(to), GroupMembers.class);
+    }
+
+    /** As {@link #list}, with the answer as JSON. */
     public String members() {
         return ask(GroupWords.list(), false);
     }
@@ -68,16 +81,34 @@ public final class KvGroup {
         return new KvUsers(calls);
     }
 
-    /** Changes the members, and waits until that is complete. */
+    /** As {@link #apply}, with the answer as JSON. */
     public String change(Change change) {
-        return ask(GroupWords.of(change), true);
+        try {
+            return ask(GroupWords.of(change), true);
+        } catch (KvException.Unknown e) {
+            throw absentNewcomer(change).map(words -> KvException.of(new CallException(Fate.UNKNOWN, words))).orElse(e);
+        }
     }
 
-    /**
-     * Transfers leadership.
-     *
-     * @param to empty for the one that has most of the log
-     */
+    /** A change that waits for a newcomer runs out of time at a healthy leader, which is not to blame. */
+    private Optional<String> absentNewcomer(Change change) {
+        if (Thread.currentThread().isInterrupted()
+            || !(change instanceof Change.Add || change instanceof Change.Replace)) {
+            return Optional.empty();
+        }
+        try {
+            return new KvGroup(nodes, GLANCE, credentials).list().members().stream()
+                .filter(member -> member.role() == GroupMembers.Role.JOINING).findFirst()
+                .map(member -> "it is not complete, and may go on: node " + member.id() + " at " + member.address()
+                    + (member.store().isEmpty() ? " does not answer; start it with --join"
+                        : " has not caught up; repeat this to keep waiting")
+                    + ", or run 'balsa member cancel'");
+        } catch (KvException silent) {
+            return Optional.empty();
+        }
+    }
+
+    /** As {@link #handOver}, with the answer as JSON. */
     public String moveLeader(OptionalInt to) {
         return ask(GroupWords.moveLeader(to), true);
     }
@@ -92,42 +123,19 @@ public final class KvGroup {
 
     /**
      * Completes the options of a node that is new to this cluster: it is told where the members are, and its directory
-     * is formatted as a newcomer's. Once it is started, {@link #change} makes it a member.
+     * is formatted as a newcomer's. Once it is started, {@link #apply} makes it a member.
      *
      * @param options  name in {@code members} where peers reach the new node
      * @param replaced whose place it is to take
      * @throws KvException.Refused when this cluster cannot take such a node
      */
     public KvNode.Options joining(KvNode.Options options, OptionalInt replaced) {
-        final JsonObject group = JsonParser.parseString(members()).getAsJsonObject();
-        final SortedMap<Integer, JsonObject> members = new TreeMap<>();
-        for (final JsonElement element : group.getAsJsonArray("members")) {
-            members.put(element.getAsJsonObject().get("id").getAsInt(), element.getAsJsonObject());
-        }
-        final int id = options.id();
-        refuseIf(group.get("level").getAsInt() < Membership.NEWEST_LEVEL, "the cluster of " + nodes.getFirst()
-            + " takes no new members yet: when all its nodes run this program, run 'balsa member upgrade'");
-        refuseIf(votes(members.get(id)), "node " + id + " is a member already: start it on its own directory, with "
-            + "--rebuild where that is lost, or give the new node another id");
-        refuseIf(replaced.isPresent() && !members.containsKey(replaced.getAsInt()),
-            "node " + replaced.orElse(0) + " is no member and cannot be replaced: those are " + members.keySet());
-        final SortedMap<Integer, String> places = new TreeMap<>();
-        members.forEach((member, about) -> Optional.of(about.get("address").getAsString())
-            .filter(address -> !address.isEmpty() && !address.equals(options.members().get(id)))
-            .ifPresent(address -> places.put(member, address)));
-        places.putAll(options.members());
-        return options.toBuilder().members(places).joining(true)
-            .clusterId(Long.parseUnsignedLong(group.get("clusterId").getAsString(), 16))
-            .durability(Durability.valueOf(group.get("durability").getAsString().toUpperCase(Locale.ROOT))).build();
-    }
-
-    private static boolean votes(@Nullable JsonObject member) {
-        return member != null && List.of("voter", "leaving").contains(member.get("role").getAsString());
-    }
-
-    private static void refuseIf(boolean is, String reason) {
-        if (is) {
+        final GroupMembers group = list();
+        final Newcomer newcomer = new Newcomer(options.id(), options.members(), replaced);
+        newcomer.refusal(group, nodes.getFirst().toString(), "balsa").ifPresent(reason -> {
             throw KvException.of(new CallException(Fate.REFUSED, reason));
-        }
+        });
+        return options.toBuilder().members(newcomer.placesIn(group)).joining(true)
+            .clusterId(Long.parseUnsignedLong(group.clusterId(), 16)).durability(group.durability()).build();
     }
 }

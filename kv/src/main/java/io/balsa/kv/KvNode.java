@@ -26,12 +26,14 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Sessions;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.monitor.HttpSettings;
+import io.balsa.monitor.internal.Descriptors;
 import io.balsa.node.OpenNode;
+import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 
 /**
@@ -64,7 +66,7 @@ public final class KvNode implements AutoCloseable {
      * @param electionTimeout   see {@link RaftConfig#electionTimeout()}
      * @param heartbeatInterval see {@link RaftConfig#heartbeatInterval()}
      * @param requestDeadline   how long a client's request may look for a leader that answers it
-     * @param maxConnections    clients beyond are refused
+     * @param maxConnections    clients beyond are refused; fewer are admitted where file descriptors are short
      * @param aeronDirectory    where to make the folder of the buffers that peers' frames pass through, in memory; if
      *                          absent, {@code /dev/shm}, or the folder for temporary files where there is none
      * @param disk              what the node does with its disk
@@ -285,17 +287,20 @@ public final class KvNode implements AutoCloseable {
                 final String raftAddress = Objects.requireNonNull(node.members().get(options.id()));
                 final HostPort advertised = NodeParts.advertised(options, raftAddress, clients.getLocalPort());
                 node.advertise(advertised.toString());
-                final List<String> notices = StartNotices.of(options, node);
+                final ClientPlaces places = ClientPlaces.of(options.maxConnections(), Descriptors.ofThisProcess());
+                final List<String> notices = StartNotices.of(options, node, places);
                 final long usersIndex = NodeParts.usersIndex(options, node.storage());
                 final RaftNode<KvReply> raft = node.start(machine);
                 try {
                     final Replica replica = Replica.of(raft, node.storage(), node.transport()::sealStatus);
                     final RespServer server = RespServer.start(clients, replica, machine,
-                        NodeParts.settings(options), protection.withUsersIndex(usersIndex), advertised);
+                        NodeParts.settings(options, places), protection.withUsersIndex(usersIndex), advertised);
+                    server.watchWayToLeader(options.electionTimeout());
                     ExposedPort.warnWhenKnown(options, server.confirmedUsers());
                     http.serve(raft, server, options.dir());
                     return new KvNode(raft, server, http, advertised, raftAddress, notices,
-                        options.electionTimeout().multipliedBy(HAND_OVER_TIMEOUTS));
+                        // not multipliedBy, which initialises BigDecimal: that is slow on JDK 25
+                        Duration.ofNanos(options.electionTimeout().toNanos() * HAND_OVER_TIMEOUTS));
                 } catch (RuntimeException | Error e) {
                     raft.close(); // and with it storage and transport
                     throw e;
@@ -343,9 +348,9 @@ public final class KvNode implements AutoCloseable {
      */
     @Override
     public void close() {
-        final RaftStatus status = raft.status();
+        final Leadership known = raft.leadership();
         // programs of level 1 do not take over when they are told to
-        final boolean handsOver = status.role() == Role.LEADER && status.members().membership().level() > 1;
+        final boolean handsOver = known.leads() && known.level() >= Levels.MEMBERS;
         if (handsOver) { // while clients are still served, and passed on to the next leader
             raft.handOver(OptionalInt.empty(), handOverPatience);
         }

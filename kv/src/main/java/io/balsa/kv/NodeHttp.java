@@ -13,10 +13,7 @@ import io.balsa.monitor.MonitorServer;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.GuardedLogger;
 
-/**
- * Runs a node's HTTP port, if it has one, with the TLS files and the users of its RESP port. Avoids method references
- * to the server: they would load it on a runtime without {@code jdk.httpserver} as well.
- */
+/** Runs a node's HTTP port, if it has one, with the TLS files and the users of its RESP port. */
 final class NodeHttp implements AutoCloseable {
     private final Optional<MonitorServer> server;
     private final boolean requiresCertificates;
@@ -42,7 +39,8 @@ final class NodeHttp implements AutoCloseable {
 
     void serve(RaftNode<?> raft, RespServer clients, Path dir) {
         server.ifPresent(http -> {
-            final Monitor started = Monitor.of(raft).directory(dir).metrics(clients.metrics()).start();
+            final Monitor started = Monitor.of(raft).directory(dir).metrics(clients.metrics())
+                .unreadyWhen(clients::unreadiness).start();
             monitor = Optional.of(started);
             http.serve(started, clients.httpAccess());
             final CompletableFuture<Void> unused = clients.confirmedUsers().thenAccept(users -> {

@@ -1,7 +1,5 @@
 package io.balsa.kv;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -10,8 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
+import io.balsa.cli.group.Addresses;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.RespServer;
@@ -62,19 +60,13 @@ final class NodeParts {
                 .diskStallTimeout(options.disk().stallTimeout())
                 .unsafeRecovery(options.unsafeRecovery()))
             .network(network -> {
-                options.raftBind().map(bind -> withPort(bind, network)).map(Endpoint::parse).ifPresent(network::bind);
+                options.raftBind().ifPresent(bind -> Addresses.bind(bind, network));
                 options.aeronDirectory().ifPresent(network::directoryBase);
                 network.mtu(options.mtu());
             });
         options.durability().ifPresent(member::durability);
         options.clusterKey().ifPresent(member::clusterKey);
         return member;
-    }
-
-    /** The port peers send to goes with a host given alone. */
-    private static String withPort(String bind, AeronConfig.Builder network) {
-        final boolean hostAlone = bind.endsWith("]") || bind.indexOf(':') < 0;
-        return hostAlone ? bind + ":" + network.build().bind().port() : bind;
     }
 
     /** Chosen once for the whole cluster: what counted in memory when it was said cannot be made forced by a word. */
@@ -122,8 +114,8 @@ final class NodeParts {
     }
 
     /** Large commands under way get an eighth of the heap at most, beside the state. */
-    static RespServer.Settings settings(KvNode.Options options) {
-        return new RespServer.Settings(options.requestDeadline(), options.maxConnections(),
+    static RespServer.Settings settings(KvNode.Options options, ClientPlaces places) {
+        return new RespServer.Settings(options.requestDeadline(), places.count(),
             Math.min(RespServer.Settings.DEFAULT.readBudget(), Runtime.getRuntime().maxMemory() / 8));
     }
 
@@ -135,16 +127,8 @@ final class NodeParts {
     static HostPort advertised(KvNode.Options options, String raftAddress, int boundPort) {
         return options.respAdvertised().map(HostPort::parse).orElseGet(() -> {
             final String ownHost = HostPort.parse(raftAddress).host();
-            return new HostPort(isWildcard(options.respHost()) ? ownHost : options.respHost(), boundPort);
+            return new HostPort(Addresses.advertisedHost(options.respHost(), ownHost), boundPort);
         });
-    }
-
-    private static boolean isWildcard(String host) {
-        try {
-            return InetAddress.getByName(host).isAnyLocalAddress();
-        } catch (UnknownHostException e) {
-            return false;
-        }
     }
 
     /** Two clusters differ in their name or in a member, and so in this. */
@@ -159,7 +143,7 @@ final class NodeParts {
         return ByteBuffer.wrap(sha256(canonical)).getLong();
     }
 
-    static byte[] sha256(String text) {
+    private static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

@@ -30,6 +30,7 @@
  * <h2>For tools and other nodes</h2>
  * <pre>
  * BALSA.DIRECT                  OK; from now on requests on this connection are not passed on
+ * BALSA.SHARED                  OK; from now on writes of different sessions on this connection keep no order
  * BALSA.NODES                   host:port at which clients reach the other members; none at level 1
  * BALSA.KEY [proof]             a challenge; with the proof that the client holds the cluster key, OK and all rights
  * BALSA.AS user password        after BALSA.KEY: the next requests are passed on for the client with these two numbers

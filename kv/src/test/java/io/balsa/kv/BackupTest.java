@@ -35,6 +35,7 @@ import io.balsa.kv.store.Commands;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotCopy;
+import io.balsa.node.Rescue;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
@@ -73,6 +74,24 @@ class BackupTest {
         Backup.restore(file, Map.of(0, dir.resolve("new")), old.members(), "new", OptionalLong.empty(), progress);
         assertEquals("{NODE writes a snapshot=0, fetching the snapshot=100, verifying the backup=100, "
             + "restoring node 0=100}", percent.toString());
+    }
+
+    @Test
+    void aLongStreamComesBackWithItsLastId() throws IOException {
+        final int entries = 5_000;
+        final Object saved;
+        try (KvNode node = KvNode.start(old); RespSocket client = socket(node)) {
+            assertEquals((long) entries, client.ask("EVAL",
+                "for i = 1, ARGV[1] do redis.call('XADD', 's', i, 'n', i) end return redis.call('XLEN', 's')", "0",
+                Integer.toString(entries)));
+            assertEquals(1L, client.ask("XDEL", "s", entries + "-0"));
+            saved = client.ask("XRANGE", "s", "-", "+");
+            save(node);
+        }
+        try (KvNode node = KvNode.start(restored("new")); RespSocket client = socket(node)) {
+            assertEquals(saved, client.ask("XRANGE", "s", "-", "+"));
+            assertEquals(entries + "-1", client.ask("XADD", "s", entries + "-*", "n", "again"));
+        }
     }
 
     @Test
@@ -121,6 +140,22 @@ class BackupTest {
                 assertTrue(node.status().term() > saved.term(), "the vote file's term was not behind the log's");
                 assertTrue(node.status().snapshots().firstIndex() > saved.index());
             }
+        }
+    }
+
+    @Test
+    void aRescueHoldsTheWritesBehindTheSurvivorsSnapshotAndAddsNoEntry() throws IOException {
+        final KvNode node = KvNode.start(old);
+        try (node; KvClient client = client(node)) {
+            client.set(bytes("k"), bytes("v"));
+        }
+        final Backup.Contents rescued =
+            Backup.rescue(Rescue.of(old.dir()).oldMembersAreStopped(true), file, Progress.NONE);
+        assertEquals(1, rescued.keys());
+        assertEquals(node.status().lastIndex(), rescued.index());
+        assertEquals(node.status().term(), rescued.term());
+        try (KvNode next = KvNode.start(restored("new")); KvClient client = client(next)) {
+            assertEquals("v", client.get(bytes("k")).map(Commands::text).orElseThrow());
         }
     }
 

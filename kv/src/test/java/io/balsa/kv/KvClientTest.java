@@ -32,6 +32,7 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -161,6 +162,7 @@ class KvClientTest {
     }
 
     @Test
+    @Tag("slow")
     void anOutcomeThatNobodyCanTellIsUnknownAndNeverRunAgain() {
         try (KvClient client = KvClient.connect(nodes.addresses(), TIMEOUT)) {
             client.set(bytes("other"), bytes(""));
@@ -176,6 +178,7 @@ class KvClientTest {
     }
 
     @Test
+    @Tag("slow")
     void whatOneNodeCannotTellIsUnknownThoughTheNextOnesRefuse() throws IOException {
         final Queue<String> replies = new ConcurrentLinkedQueue<>(List.of("+OK", ":1", "*0", "-UNKNOWN lost"));
         final AtomicInteger refusals = new AtomicInteger();
@@ -209,6 +212,7 @@ class KvClientTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutALeaderACallIsUnavailableAndNotExecutedLater() {
         try (KvClient client = KvClient.connect(nodes.addresses(), TIMEOUT)) {
             client.set(bytes("k"), bytes(""));

@@ -28,10 +28,12 @@ import com.google.gson.JsonParser;
 import io.balsa.mmap.LogDump;
 import io.balsa.raft.Change;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +62,8 @@ class LivingClusterTest {
             nodes.put(id, KvNode.start(KvNode.Options.of(id, founders, 0, dir(id)).withBootstrap(true)));
         }
         await("the new group uses all that its nodes know",
-            () -> nodes.values().stream().allMatch(node -> node.status().members().membership().level() == 2));
+            () -> nodes.values().stream()
+                .allMatch(node -> node.status().members().membership().level() == Levels.newest()));
     }
 
     @AfterEach
@@ -103,6 +106,7 @@ class LivingClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aDamagedNodeIsRebuiltWithoutBeingToldWhoTheMembersAreNow() throws IOException {
         final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
         final KvNode.Options joining = KvNode.Options.of(3, Map.of(3, addresses.get(3)), 0, dir(3));
@@ -184,6 +188,20 @@ class LivingClusterTest {
         assertEquals("0 voter, 1 voter, 2 voter", members(group.change(Change.cancel())));
         final Throwable told = assertThrows(ExecutionException.class, adding::get).getCause();
         assertTrue(told instanceof KvException.Refused && told.getMessage().contains("cancelled"), told.toString());
+    }
+
+    @Test
+    @Tag("slow")
+    void anAbsentNewcomerIsNamedAndJoinsOnceItIsStarted() {
+        final Change add = Change.add(3, addresses.get(3));
+        final KvGroup hurried = KvGroup.of(respAddresses(), Duration.ofSeconds(3));
+        final String advice = assertThrows(KvException.Unknown.class, () -> hurried.change(add)).getMessage();
+        assertTrue(advice.contains("node 3 at " + addresses.get(3) + " does not answer; start it with --join"), advice);
+
+        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
+        final KvNode.Options asked = KvNode.Options.of(3, Map.of(3, addresses.get(3)), 0, dir(3));
+        nodes.put(3, KvNode.start(group.joining(asked, OptionalInt.empty())));
+        assertEquals("0 voter, 1 voter, 2 voter, 3 voter", members(group.change(add)));
     }
 
     private static void assertRefused(String why, Runnable request) {

@@ -2,6 +2,7 @@ package io.balsa.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.DisplayName;
@@ -43,6 +45,7 @@ class MixedVersionsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String[] EAGER = {"--election-timeout", "300ms", "--heartbeat", "50ms"};
     private static final String[] PATIENT = {"--election-timeout", "3s", "--heartbeat", "50ms"};
+    private static final int NO_HISTORY = 69;
     private static final int KEYS = 20;
     /** The nodes compare digests of their states every so many entries. */
     private static final int DIGEST_EVERY = 1_024;
@@ -56,11 +59,14 @@ class MixedVersionsIT {
     private int sequence;
 
     private void buildTheFormerVersion(String commit) throws IOException, InterruptedException {
-        final Path built = Path.of("target", commit).toAbsolutePath();
+        final Path built = Path.of(System.getProperty("balsa.versions", "target"), commit).toAbsolutePath();
         final ProcessBuilder build =
             new ProcessBuilder("../.ci/formats/build-version", commit, built.toString()).inheritIO();
         build.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        assertEquals(0, build.start().waitFor(), "see above");
+        build.environment().put("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", ""));
+        final int status = build.start().waitFor();
+        assumeTrue(status != NO_HISTORY, "this checkout lacks commit " + commit + "; 'git fetch --unshallow' gets it");
+        assertEquals(0, status, "see above");
         try (Stream<Path> jars = Files.list(built.resolve("source/kv/target"))) {
             former = jars.filter(jar -> jar.toString().endsWith("-all.jar")).findFirst().orElseThrow();
         }
@@ -157,6 +163,15 @@ class MixedVersionsIT {
             cluster.runsTodays(0);
             restart(0, PATIENT); // on a directory of the former version
             writeThroughAll(2);
+
+            cluster.runsTodays(2);
+            restart(2, PATIENT);
+            handOver(0);
+            cluster.awaitNumber(0, "level", 2, PATIENCE); // nobody has asked for more
+            upgrade();
+            assertLevelThreeIsRefused(2); // in the log
+            rebuild(1);
+            assertLevelThreeIsRefused(1); // in a snapshot
         }
     }
 
@@ -199,10 +214,9 @@ class MixedVersionsIT {
 
     private void upgrade() throws Exception {
         final ProcessCluster.Ended done = cluster.run("member", "upgrade", "--cluster", respAddresses());
-        assertTrue(done.status() == ExitStatus.OK && done.output().endsWith("level 2\n"), done.toString());
-        for (int node = 0; node < 3; node++) {
-            cluster.awaitNumber(node, "level", 2, PATIENCE);
-        }
+        assertTrue(done.status() == ExitStatus.OK && done.output().endsWith("level " + Levels.newest() + "\n"),
+            done.toString());
+        cluster.awaitNewestLevel(PATIENCE);
     }
 
     /** It would lose what it cannot read. It must say so, and leave the directory as whole as it was. */
@@ -211,6 +225,21 @@ class MixedVersionsIT {
         final List<String> before = records(node);
         assertFormerDoesNotStart(node, reason);
         assertEquals(before, records(node));
+        assertServesAgain(node);
+    }
+
+    /** 98f7ee6 opens and closes the log before it reads the members, so only vote and entries stay as they were. */
+    private void assertLevelThreeIsRefused(int node) throws Exception {
+        cluster.kill(node);
+        final List<String> before = voteAndEntries(node);
+        final String said = refusalOfFormer(node);
+        assertTrue(said.contains("the members of this group are written in version 2, this program reads version 1: "
+            + "start the program that the other members run"), said);
+        assertEquals(before, voteAndEntries(node));
+        assertServesAgain(node);
+    }
+
+    private void assertServesAgain(int node) throws Exception {
         for (final String part : List.of("log", "snapshot")) {
             final ProcessCluster.Ended verified = cluster.run(part, "verify", cluster.nodeDir(node).toString());
             assertEquals(ExitStatus.OK, verified.status(), verified::output);
@@ -221,11 +250,15 @@ class MixedVersionsIT {
     }
 
     private void assertFormerDoesNotStart(int node, String reason) throws Exception {
+        final String said = refusalOfFormer(node);
+        assertTrue(said.contains(reason) && said.contains("; start the program that wrote it"), said);
+    }
+
+    private String refusalOfFormer(int node) throws Exception {
         cluster.runs(node, former);
         cluster.start(node, PATIENT);
         assertEquals(ExitStatus.FAILED, cluster.awaitExit(node));
-        final String said = cluster.lastMessage(node);
-        assertTrue(said.contains(reason) && said.contains("; start the program that wrote it"), said);
+        return cluster.lastMessage(node);
     }
 
     /** Asked to rebuild, it takes what it cannot read for damaged. It is sent nothing, and the others serve on. */
@@ -249,6 +282,11 @@ class MixedVersionsIT {
         final List<String> lines = new ArrayList<>();
         LogDump.dump(cluster.nodeDir(node), lines::add);
         return lines;
+    }
+
+    private List<String> voteAndEntries(int node) {
+        return records(node).stream().filter(line -> !line.matches("segment .*|.* (segment header|close at index) .*"))
+            .map(line -> line.replaceFirst(" boot \\d+ durableRecords \\d+", "")).toList();
     }
 
     private String respAddresses() {

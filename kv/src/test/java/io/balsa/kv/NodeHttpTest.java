@@ -26,6 +26,7 @@ import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.Change;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class NodeHttpTest {
     private final int port = FreePorts.neighbours(3);
 
     @Test
+    @Tag("slow")
     void thePortHasTheCertificatesAndUsersOfTheStoreAndProbesNeedNeither() throws Exception {
         final Certificates authority = new Certificates(dir, "ca");
         final TlsContext.Identity own = authority.issue("node");
@@ -95,6 +97,7 @@ class NodeHttpTest {
                 group.change(Change.add(1, second.raftAddress()));
             }
         }
+        Files.delete(dir.resolve("data/.committed")); // as after a crash, so the log is not applied without a leader
         try (KvNode alone = KvNode.start(options().build()); Socket socket = new Socket("127.0.0.1", port + 2)) {
             assertEquals(0, alone.status().appliedIndex());
             socket.getOutputStream().write("GET /state HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.kv.server.RespSocket;
-import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
 
 /** Real node processes from the packaged jar, on free ports of this host; what they say goes to a file each. */
@@ -202,7 +202,7 @@ final class ProcessCluster implements AutoCloseable {
     /** Waits until all founders know the level at which they hand over, serve reads and take new members. */
     void awaitNewestLevel(Duration timeout) throws IOException {
         for (int node = 0; node < founders; node++) {
-            awaitNumber(node, "level", Membership.NEWEST_LEVEL, timeout);
+            awaitNumber(node, "level", Levels.newest(), timeout);
         }
     }
 

@@ -30,6 +30,7 @@ import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,8 +64,10 @@ class PrometheusTest {
     }
 
     @Test
+    @Tag("slow")
     void eachQueryOfTheDashboardAndEachMetricOfTheAlertsHasData() throws Exception {
-        final Set<String> queries = matches(SHIPPED.resolve("alerts.yml"), "\\b(raft|kv)_\\w+");
+        final Set<String> queries = matches(SHIPPED.resolve("alerts.yml"), "\\b(raft|kv|process)_\\w+");
+        queries.remove("kv_tls_expiry_timestamp_seconds"); // these nodes have no certificate
         for (final JsonElement panel : JsonParser.parseString(Files.readString(SHIPPED.resolve("dashboard.json")))
             .getAsJsonObject().getAsJsonArray("panels")) {
             panel.getAsJsonObject().getAsJsonArray("targets").forEach(target -> queries.add(target.getAsJsonObject()

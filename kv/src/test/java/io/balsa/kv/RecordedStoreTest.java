@@ -65,6 +65,7 @@ class RecordedStoreTest {
         "forced-killed,        FORCED,        false, 3",
         "memory-quorum-killed, MEMORY_QUORUM, true,  4"})
     @DisplayName("three killed nodes hold every value and session, write more, and open their directories again")
+    @Tag("slow")
     void aKilledGroupServesOn(String name, Durability durability, boolean unsafeRecovery, int sequence)
         throws IOException {
         assertServesOn(name, durability, unsafeRecovery, sequence);

@@ -19,6 +19,7 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.SnapshotList;
 import io.balsa.raft.Change;
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ class RestartWithoutLeaderTest {
     }
 
     @Test
+    @Tag("slow")
     void aLockedStoreGoesByTheUsersOfItsSnapshot() throws IOException {
         try (KvNode node = survivorOf(Optional.of(KEY), "ACL SETUSER ops on nopass ~* +@all",
             "ACL SETUSER default off");

@@ -10,16 +10,30 @@ final class EntryPlaces {
     private final Tail tail;
     private final IndexMap indexMap;
     // Where the hot entries begin in the tail, by the low bits of their index.
-    private final long[] positions;
-    private final int positionMask;
+    private long[] positions;
+    private int positionMask;
     private long firstHot;
 
     EntryPlaces(Tail tail, IndexMap indexMap, long firstHot) {
         this.tail = tail;
         this.indexMap = indexMap;
-        this.positions = new long[BitUtil.findNextPositivePowerOfTwo(Tail.maxEntries(tail.capacity()))];
+        this.positions = positionsFor(tail.capacity());
         this.positionMask = positions.length - 1;
         this.firstHot = firstHot;
+    }
+
+    /** Allocates the positions for a tail of this length. Any thread. */
+    static long[] positionsFor(int tailBytes) {
+        return new long[BitUtil.findNextPositivePowerOfTwo(Tail.maxEntries(tailBytes))];
+    }
+
+    /** Makes room for the entries of a larger tail. The positions are repeated, so that the new mask finds them. */
+    void widenTo(long[] wider) {
+        for (int at = 0; at < wider.length; at += positions.length) {
+            System.arraycopy(positions, 0, wider, at, positions.length);
+        }
+        positions = wider;
+        positionMask = wider.length - 1;
     }
 
     long firstHot() {

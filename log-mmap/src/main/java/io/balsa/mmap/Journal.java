@@ -1,16 +1,14 @@
 package io.balsa.mmap;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.balsa.mmap.disk.Disk;
-import io.balsa.mmap.disk.OwnerOnly;
 import io.balsa.raft.spi.RaftException;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.SyncMode;
+import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
@@ -19,7 +17,6 @@ import net.openhft.chronicle.queue.rollcycles.SparseRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 import net.openhft.posix.MAdviseFlag;
 import net.openhft.posix.PosixAPI;
-import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -30,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * is one mapping. The queue never syncs; {@link ActiveSegment} forces the file itself, because the library's own sync
  * is asynchronous, skips pages and swallows errors.
  *
- * <p>The library's system properties are the embedder's: none is set here, and the builder overrides those that would
+ * <p>The library's system properties are the embedder's: none stays set, and the builder overrides those that would
  * change this queue's files.
  *
  * <p>All methods belong to one thread at a time.
@@ -39,13 +36,48 @@ final class Journal implements AutoCloseable {
     // Its index has an entry for every 2^20 documents only: we keep our own.
     private static final SparseRollCycles CYCLE = SparseRollCycles.LARGE_HOURLY_XSPARSE;
     private static final long CYCLE_MILLIS = TimeUnit.HOURS.toMillis(1);
-    private static final int O_RDWR = 2;
-    // FALLOC_FL_PUNCH_HOLE and FALLOC_FL_KEEP_SIZE
-    private static final int PUNCH_HOLE = 3;
+    private static final String NO_BANNER = "chronicle.announcer.disable";
     private static final int MADV_POPULATE_WRITE = 23;
     private static final int EFAULT = 14;
     private static final long PAGE = SegmentSpace.PAGE;
     private static final long TABLE_BYTES = 128 << 10;
+
+    static {
+        silenceBanner();
+    }
+
+    /** Serves those who run before a queue is opened. Its use leaves the queue's classes uninitialised. */
+    static final class Library {
+        private static final int O_RDWR = 2;
+
+        private Library() {
+        }
+
+        /** Returns the modules that use the JDK's internals, the library's core first. */
+        static List<Module> modules() {
+            return List.of(Jvm.class.getModule(), Bytes.class.getModule(), PosixAPI.class.getModule());
+        }
+
+        static boolean hasNativePart() {
+            return !PosixAPI.posix().getClass().getSimpleName().startsWith("NoOp");
+        }
+
+        /** Makes the call of this name, and returns whether it worked. */
+        static boolean fallocate(Path file, int mode, long from, long length) throws IOException {
+            final PosixAPI posix = PosixAPI.posix();
+            final int descriptor = posix.open(file.toString(), O_RDWR, 0);
+            if (descriptor < 0) {
+                throw new IOException(file + ": " + posix.lastErrorStr());
+            }
+            try {
+                return posix.fallocate(descriptor, mode, from, length) == 0;
+            } catch (UnsatisfiedLinkError absent) {
+                return false;
+            } finally {
+                posix.close(descriptor);
+            }
+        }
+    }
 
     private final UnsafeBuffer words = new UnsafeBuffer(0, 0);
     private final SpareSpace disk;
@@ -81,65 +113,20 @@ final class Journal implements AutoCloseable {
         appender.singleThreadedCheckDisabled(true);
     }
 
-    /** Whether segments get their space ahead. Without its native part the library allocates nothing. */
-    static boolean canAllocate() {
-        return !PosixAPI.posix().getClass().getSimpleName().startsWith("NoOp");
-    }
-
-    static void preallocate(Path file, long bytes) throws IOException {
-        final PosixAPI posix = PosixAPI.posix();
-        Files.deleteIfExists(file);
-        OwnerOnly.createFile(file);
-        if (!canAllocate()) {
-            reserveByFreeSpace(file, bytes);
-            return;
-        }
-        final int descriptor = posix.open(file.toString(), O_RDWR, 0);
-        if (descriptor < 0) {
-            throw new IOException(file + ": " + posix.lastErrorStr());
-        }
-        final int result;
-        try {
-            result = posix.fallocate(descriptor, 0, 0, bytes);
-        } finally {
-            posix.close(descriptor);
-        }
-        // The library tries several calls and keeps the error of the last, which is not the one that matters.
-        if (result != 0 || Files.size(file) < bytes) {
-            throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + freeSpace(file) + " are free");
-        }
-    }
-
-    /** As {@link Disk#giveBack}; does nothing where the system cannot do it. */
-    static void giveBack(Path file, long from, long to) throws IOException {
-        final PosixAPI posix = PosixAPI.posix();
-        final long start = BitUtil.align(from, PAGE);
-        final long length = to / PAGE * PAGE - start;
-        if (length <= 0 || !canAllocate()) {
-            return;
-        }
-        final int descriptor = posix.open(file.toString(), O_RDWR, 0);
-        if (descriptor < 0) {
-            throw new IOException(file + ": " + posix.lastErrorStr());
-        }
-        try {
-            posix.fallocate(descriptor, PUNCH_HOLE, start, length);
-        } finally {
-            posix.close(descriptor);
-        }
-    }
-
-    private static long freeSpace(Path file) throws IOException {
-        return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
-    }
-
-    private static void reserveByFreeSpace(Path file, long bytes) throws IOException {
-        final long free = freeSpace(file);
-        if (free < 2 * bytes) {
-            throw new IOException(file + ": " + free + " bytes free, " + 2 * bytes + " needed");
-        }
-        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
-            sparse.setLength(bytes);
+    /**
+     * Keeps the library's banner out of the program's log, unless the program has set the switch itself. The library
+     * reads the switch once, so the property is gone again afterwards.
+     */
+    private static void silenceBanner() {
+        Jvm.init(); // loads the library's own file of properties
+        if (System.getProperties().putIfAbsent(NO_BANNER, "true") == null) {
+            try {
+                Class.forName("net.openhft.chronicle.core.internal.announcer.InternalAnnouncer");
+            } catch (ClassNotFoundException otherVersion) {
+                // the banner is harmless
+            } finally {
+                System.clearProperty(NO_BANNER);
+            }
         }
     }
 
@@ -210,6 +197,9 @@ final class Journal implements AutoCloseable {
     }
 
     private int advise(int from, int to, int advice) {
+        if (Platform.CURRENT != Platform.LINUX) {
+            return 0; // the numbers of the advice are Linux's
+        }
         final long start = from / PAGE * PAGE;
         return PosixAPI.posix().madvise(mapping + start, to - start, advice);
     }

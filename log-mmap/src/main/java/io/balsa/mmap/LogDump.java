@@ -5,6 +5,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 import io.balsa.mmap.disk.Disk;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class LogDump {
     private static final int PAGE = 4096;
+    private static final int EXCERPT = 200;
 
     private final Consumer<String> lines;
     private final Disk disk;
@@ -38,6 +40,9 @@ public final class LogDump {
     /** Whether an entry that is needed was met: what cannot be read before it was given back, and is no damage. */
     private boolean needed;
     private long firstNeeded;
+    /** The one entry to list, with its whole content. */
+    private OptionalLong only = OptionalLong.empty();
+    private boolean found;
 
     private LogDump(Consumer<String> lines, Disk disk) {
         this.lines = lines;
@@ -59,11 +64,24 @@ public final class LogDump {
         new LogDump(lines, disk).dump(dir);
     }
 
+    /**
+     * Dumps the records of one entry, each with its whole command. Where there are several, the last one counts.
+     *
+     * @return whether the log has that entry
+     * @throws RaftException when the directory cannot be read at all
+     */
+    public static boolean dumpEntry(Path dir, long index, Consumer<String> lines) {
+        final LogDump dump = new LogDump(lines, RealDisk.REAL);
+        dump.only = OptionalLong.of(index);
+        dump.dump(dir);
+        return dump.found;
+    }
+
     private void dump(Path dir) {
         try {
             final VoteFile.Slot slot = VoteFile.read(dir, disk);
             final Identity identity = slot.identity();
-            lines.accept("vote: cluster " + Long.toHexString(identity.clusterId()) + " node " + identity.nodeId()
+            list("vote: cluster " + Long.toHexString(identity.clusterId()) + " node " + identity.nodeId()
                 + " store " + Long.toHexString(identity.storeId()) + " " + standing(identity) + " term "
                 + slot.currentTerm() + " votedFor "
                 + (slot.votedFor() == VoteFile.NOBODY ? "nobody" : Integer.toString(slot.votedFor())) + " boot "
@@ -105,7 +123,7 @@ public final class LogDump {
     }
 
     private void dump(SegmentView view, int tag) {
-        lines.accept("segment " + view.segment() + " " + view.file() + " " + view.length() + " bytes");
+        list("segment " + view.segment() + " " + view.file() + " " + view.length() + " bytes");
         int from = 0;
         int step = SegmentView.WORD;
         while (from < view.length()) {
@@ -130,10 +148,16 @@ public final class LogDump {
                 payload = view.search(payload, tag);
             } else {
                 final int record = view.at(payload);
-                tell(payload, record(view.buffer(), record, tag));
-                needed |= header.templateId() == EntryDecoder.TEMPLATE_ID
-                    && RecordBodies.isWellFormed(view.buffer(), record)
-                    && Records.entryIndex(view.buffer(), record) >= firstNeeded;
+                final String text = record(view.buffer(), record, tag);
+                tell(payload, text);
+                if (header.templateId() == EntryDecoder.TEMPLATE_ID
+                    && RecordBodies.isWellFormed(view.buffer(), record)) {
+                    needed |= Records.entryIndex(view.buffer(), record) >= firstNeeded;
+                    if (isAskedFor(view.buffer(), record)) {
+                        found = true;
+                        lines.accept(text);
+                    }
+                }
                 word = payload + (int) Records.recordLength(view.buffer(), record);
                 final int next = view.payloadFrom(word + 3 & ~3);
                 payload = next == SegmentView.NONE ? view.search(word, tag) : next;
@@ -156,7 +180,8 @@ public final class LogDump {
             case SegmentHeaderDecoder.TEMPLATE_ID -> segmentHeader(buffer, payload);
             case EntryDecoder.TEMPLATE_ID -> "entry index " + Records.entryIndex(buffer, payload) + " term "
                 + Records.entryTerm(buffer, payload) + " " + kind(Records.entryKind(buffer, payload)) + " "
-                + Records.commandLength(buffer, payload) + " bytes" + members(buffer, payload);
+                + Records.commandLength(buffer, payload) + " bytes" + members(buffer, payload)
+                + command(buffer, payload);
             case TruncateDecoder.TEMPLATE_ID -> "truncate from " + Records.truncatedFrom(buffer, payload);
             case CompactionDecoder.TEMPLATE_ID -> "compaction up to index " + Records.compactedTo(buffer, payload)
                 + " term " + Records.compactedTerm(buffer, payload);
@@ -166,6 +191,22 @@ public final class LogDump {
                 .wrap(buffer, payload + Records.HEADER, header.blockLength(), header.version()).lastIndex();
             default -> "kind " + header.templateId() + " unknown to this version";
         };
+    }
+
+    private boolean isAskedFor(DirectBuffer buffer, int payload) {
+        return only.isPresent() && only.getAsLong() == Records.entryIndex(buffer, payload);
+    }
+
+    /** Shows the beginning of every submitted command, and all of the command that was asked for. */
+    private String command(DirectBuffer buffer, int payload) {
+        final byte kind = Records.entryKind(buffer, payload);
+        final boolean whole = isAskedFor(buffer, payload);
+        final int offset = Records.commandOffset(payload);
+        final int length = Records.commandLength(buffer, payload);
+        if (kind == RaftLog.SESSION && (whole || only.isEmpty())) {
+            return ", " + CommandText.ofSession(buffer, offset, length, whole ? Integer.MAX_VALUE : EXCERPT);
+        }
+        return kind == RaftLog.COMMAND && whole ? ": " + CommandText.of(buffer, offset, length, Integer.MAX_VALUE) : "";
     }
 
     private static String members(DirectBuffer buffer, int payload) {
@@ -189,7 +230,13 @@ public final class LogDump {
     }
 
     private void tell(int place, String what) {
-        lines.accept(String.format(Locale.ROOT, "  %10d %s", place, what));
+        list(String.format(Locale.ROOT, "  %10d %s", place, what));
+    }
+
+    private void list(String line) {
+        if (only.isEmpty()) {
+            lines.accept(line);
+        }
     }
 
     private static String kind(byte kind) {

@@ -46,13 +46,12 @@ final class LogWriter implements Runnable {
     private final WriterIdle idle;
     private final ForceMeter meter = new ForceMeter();
 
-    private final UnsafeBuffer tailBuffer;
-    private final ByteBuffer tailBytes;
     private final CRC32C crc = new CRC32C();
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final ByteBuffer ownBytes = ByteBuffer.allocateDirect(256);
     private final UnsafeBuffer ownRecord = new UnsafeBuffer(ownBytes);
 
+    private int softEnd;
     private int storeTag;
     private long nextIndex;
     private long nextRecordSeq;
@@ -63,10 +62,11 @@ final class LogWriter implements Runnable {
 
     LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
               Progress progress, Journal journal, SegmentPreparer preparer, Disk disk, ZeroedAhead zeros,
-              LogLength length, DirectoryForces directories, Recovered recovered) {
+              LogLength length, DirectoryForces directories, Recovered recovered, WriterIdle idle) {
         this.identity = identity;
         this.runDirectory = runDirectory;
         this.segmentBytes = config.segmentBytes();
+        this.softEnd = SegmentSpace.firstSoftEnd(segmentBytes, identity.nodeId());
         this.maxRecordLength = maxRecordLength;
         this.tail = tail;
         this.progress = progress;
@@ -83,9 +83,7 @@ final class LogWriter implements Runnable {
         this.batch = new RecordBatch(journal, active);
         this.length = length;
         this.directories = directories;
-        this.idle = new WriterIdle(progress);
-        this.tailBuffer = tail.buffer();
-        this.tailBytes = tail.duplicate();
+        this.idle = idle;
         this.nextIndex = recovered.lastIndex() + 1;
         this.nextRecordSeq = recovered.lastRecordSeq() + 1;
         this.durableRecordSeq = recovered.lastRecordSeq();
@@ -146,6 +144,7 @@ final class LogWriter implements Runnable {
             if (written != appended) {
                 writeBatch(appended);
                 force();
+                idle.worked();
             } else if (progress.closing()) {
                 return;
             } else {
@@ -167,6 +166,8 @@ final class LogWriter implements Runnable {
 
     private void writeItem(int length) throws IOException {
         rollIfFull(length);
+        final UnsafeBuffer tailBuffer = tail.buffer(written);
+        final ByteBuffer tailBytes = tail.bytes(written);
         final int record = tail.record(written);
         switch (Records.templateId(tailBuffer, record)) {
             case EntryDecoder.TEMPLATE_ID -> {
@@ -205,7 +206,7 @@ final class LogWriter implements Runnable {
 
     private void rollIfFull(int length) throws IOException {
         final int end = batch.position() + SegmentSpace.footprint(length);
-        if (end <= SegmentSpace.softEnd(segmentBytes)) {
+        if (end <= softEnd) {
             return;
         }
         final int next = journal.segment() + 1;
@@ -230,6 +231,8 @@ final class LogWriter implements Runnable {
         segments.complete(journal.segment(), SegmentSpace.fileEnd(batch.position()));
         zeros.leave();
         journal.roll(SegmentSpace.fileEnd(batch.position()));
+        indexMap.provideChunk();
+        softEnd = SegmentSpace.softEnd(segmentBytes);
         beginSegment();
     }
 
@@ -245,7 +248,6 @@ final class LogWriter implements Runnable {
         active.begin(journal.file(), payload, batch.position());
         zeros.begin(journal.file(), batch.position());
         directories.force(runDirectory);
-        indexMap.provideChunk();
         allIsDurable();
         return payload;
     }
@@ -264,9 +266,10 @@ final class LogWriter implements Runnable {
     }
 
     private void publishLimits() {
+        // A staggered end holds only when the next segment is ready: without one, this segment is used in full.
         final int left = Math.max(0, SegmentSpace.softEnd(segmentBytes) - batch.position());
         // A record that does not fit here leaves up to its own length unused, here and in the next segment.
-        final int leftHere = Math.max(0, left - maxRecordLength);
+        final int leftHere = Math.max(0, softEnd - batch.position() - maxRecordLength);
         final int leftNext = SegmentSpace.softEnd(segmentBytes) - SegmentSpace.BEGIN - maxRecordLength;
         progress.limits(written + left, written + leftHere + leftNext);
     }

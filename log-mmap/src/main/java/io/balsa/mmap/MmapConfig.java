@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * @param segmentBytes one file of the log, allocated ahead: 256 KiB to 1 GiB, a power of two. An entry is at most an
  *                     eighth of it
  * @param tailBytes    memory for entries not yet durable and for the newest durable ones: 256 KiB to 1 GiB, a power of
- *                     two. An entry is at most an eighth of it
+ *                     two. An entry is at most an eighth of it. The log takes 1 MiB at first, and more under load
  * @param snapshotPace how fast snapshots are written beside the log
  * @param writer       how entries reach the files
  */

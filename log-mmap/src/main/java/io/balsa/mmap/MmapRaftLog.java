@@ -2,11 +2,14 @@ package io.balsa.mmap;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.mmap.record.CompactionEncoder;
 import io.balsa.mmap.record.ResetEncoder;
 import io.balsa.mmap.record.TruncateEncoder;
+import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.RaftLog;
@@ -32,7 +35,7 @@ final class MmapRaftLog implements RaftLog {
     private final Tail tail;
     private final Progress progress;
     private final LogWriter writer;
-    private final Thread writerThread;
+    private final String name;
     private final SegmentPreparer preparer;
     private final EntryPlaces places;
     private final ColdReader coldReader;
@@ -42,11 +45,13 @@ final class MmapRaftLog implements RaftLog {
     private final TermRuns terms;
     private final LogFront front;
     private final int maxCommandLength;
-    private final int tailReserve;
+    private final TailGrowth growth;
+    private final long firstOfRun;
     private final boolean countsInMemory;
     /** Where entries count in memory: the configurations that do not yet, as they may not be forced. */
     private final Deque<Long> unforcedConfigurations = new ArrayDeque<>();
 
+    private Thread writerThread;
     private long lastIndex;
     private long head;
     private long appended;
@@ -59,10 +64,12 @@ final class MmapRaftLog implements RaftLog {
     private long persistedTerm;
     private long countedIndex;
     private long forcedIndex;
+    private boolean inBatch;
+    private boolean owesWake;
     private boolean closed;
 
     MmapRaftLog(MmapConfig config, Recovered recovered, Tail tail, Progress progress, LogWriter writer,
-                SegmentPreparer preparer, ColdReader coldReader, Durability durability, String threadName) {
+                SegmentPreparer preparer, ColdReader coldReader, Durability durability, String name) {
         this.tail = tail;
         this.progress = progress;
         this.writer = writer;
@@ -74,27 +81,32 @@ final class MmapRaftLog implements RaftLog {
         this.terms = recoveredTerms.copy();
         this.front = new LogFront(recovered);
         this.maxCommandLength = config.maxCommandBytes();
-        // A record does not wrap, so up to one may be lost at the ring's end; the rest is for the records' headers, for
-        // no-ops and for truncations.
-        this.tailReserve = Tail.itemLength(maxRecordLength(config)) + config.tailBytes() / 16;
         this.countsInMemory = durability == Durability.MEMORY_QUORUM;
         this.lastIndex = recovered.lastIndex();
         this.countedIndex = lastIndex;
         this.forcedIndex = lastIndex;
         this.places = new EntryPlaces(tail, recovered.indexMap(), lastIndex + 1);
-        this.writerThread = new Thread(writer, threadName);
-        writerThread.setDaemon(true); // a log that a failed start left open must not keep the process
-        // The JVM throws the fault of a mapped page at a point of its choice, which may lie in the writer's handlers.
-        writerThread.setUncaughtExceptionHandler((thread, e) -> writer.fail(e));
+        this.firstOfRun = lastIndex + 1;
+        this.growth =
+            new TailGrowth(config, tail, places, new BufferGrowth(name, "the log's tail", System::nanoTime));
+        this.name = name;
     }
 
     static int maxRecordLength(MmapConfig config) {
         return Records.ENTRY_OVERHEAD + config.maxCommandBytes();
     }
 
-    void start() {
+    void start(Optional<ThreadFactory> factory) {
+        // A daemon: a log that a failed start left open must not keep the process.
+        writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
+            : Thread.ofPlatform().name(name + "-log").daemon().start(this::write);
         preparer.waiter(writerThread);
-        writerThread.start();
+    }
+
+    private void write() {
+        // The JVM throws the fault of a mapped page at a point of its choice, which may lie in the writer's handlers.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> writer.fail(e));
+        writer.run();
     }
 
     @Override
@@ -131,7 +143,7 @@ final class MmapRaftLog implements RaftLog {
     public Room roomFor(int bytes) {
         refreshDurable();
         final long needed = (long) bytes + Tail.itemLength(Records.ENTRY_OVERHEAD);
-        if (appended + needed + tailReserve - durable > tail.capacity()) {
+        if (!growth.makeFit(needed, appended, durable)) {
             return Room.BUSY;
         }
         if (preparer.isSpareSpent()) {
@@ -250,6 +262,28 @@ final class MmapRaftLog implements RaftLog {
     private void publish(long start) {
         appended = tail.next(start);
         progress.appended(appended);
+        if (inBatch) {
+            owesWake = true;
+        } else {
+            wakeWriter();
+        }
+    }
+
+    @Override
+    public void beginBatch() {
+        inBatch = true;
+    }
+
+    @Override
+    public void endBatch() {
+        inBatch = false;
+        if (owesWake) {
+            owesWake = false;
+            wakeWriter();
+        }
+    }
+
+    private void wakeWriter() {
         if (progress.parked()) {
             progress.parked(false);
             LockSupport.unpark(writerThread);
@@ -263,6 +297,9 @@ final class MmapRaftLog implements RaftLog {
         if (end - durable > tail.capacity()) {
             refreshDurable();
             if (end - durable > tail.capacity()) {
+                if (growth.step(appended)) {
+                    return makeRoom(recordLength);
+                }
                 throw new IllegalStateException("no room in memory for a record of " + recordLength
                     + " bytes: roomFor was not asked, or its answer ignored");
             }
@@ -270,14 +307,15 @@ final class MmapRaftLog implements RaftLog {
         while (end - head > tail.capacity()) {
             evict();
         }
+        tail.dropRingsBefore(head);
         return start;
     }
 
     private void evict() {
         if (tail.recordLength(head) > 0) {
             final int record = tail.record(head);
-            final long index = Records.entryIndex(tail.buffer(), record);
-            if (Records.isEntry(tail.buffer(), record) && index <= lastIndex) {
+            final long index = Records.entryIndex(tail.buffer(head), record);
+            if (Records.isEntry(tail.buffer(head), record) && index <= lastIndex) {
                 places.evict(index, head);
             } else {
                 places.evictOther();
@@ -295,15 +333,19 @@ final class MmapRaftLog implements RaftLog {
         long next = firstIndex;
         if (next < places.firstHot() && next <= lastIndex) {
             final long lastCold = Math.min(lastIndex, places.firstHot() - 1);
+            if (lastCold >= firstOfRun && tail.hasLapped(head)) {
+                growth.tryStep(appended); // a follower or the state machine is further behind than the tail reaches
+            }
             final long consumed = coldReader.read(next, lastCold, consumer);
             if (consumed < lastCold) {
                 return consumed;
             }
             next = consumed + 1;
         }
-        final UnsafeBuffer buffer = tail.buffer();
         while (next <= lastIndex) {
-            final int record = tail.record(places.position(next));
+            final long position = places.position(next);
+            final UnsafeBuffer buffer = tail.buffer(position);
+            final int record = tail.record(position);
             if (!consumer.onEntry(next, Records.entryTerm(buffer, record), Records.entryKind(buffer, record), buffer,
                 Records.commandOffset(record), Records.commandLength(buffer, record))) {
                 return next - 1;
@@ -382,8 +424,8 @@ final class MmapRaftLog implements RaftLog {
         if (entry != durableEntry) {
             durableEntry = entry;
             final int record = tail.record(entry);
-            persistedIndex = Records.entryIndex(tail.buffer(), record);
-            persistedTerm = Records.entryTerm(tail.buffer(), record);
+            persistedIndex = Records.entryIndex(tail.buffer(entry), record);
+            persistedTerm = Records.entryTerm(tail.buffer(entry), record);
             unreported = entry >= resetEnd;
         }
     }

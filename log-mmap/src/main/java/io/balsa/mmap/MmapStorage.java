@@ -3,6 +3,7 @@ package io.balsa.mmap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -12,13 +13,15 @@ import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.disk.Strangers;
 import io.balsa.mmap.snapshot.SnapshotFiles;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
-import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
+import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.VoteStore;
 import org.jspecify.annotations.NullMarked;
@@ -30,12 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class MmapStorage implements Storage {
+    private static final System.Logger LOGGER = GuardedLogger.of(MmapStorage.class);
     /** What a directory may hold that was never formatted, or whose formatting was cut short. */
     private static final Set<String> UNFINISHED = Set.of("lock", "log", "vote.new");
     /** Each time, the page cache has dropped something more that the disk never had. */
     private static final int MOST_READS = 100;
 
     private final Path dir;
+    private final String group;
     private final Disk disk;
     private final Identity identity;
     private final long boot;
@@ -44,11 +49,13 @@ public final class MmapStorage implements Storage {
     private final WriterChoice writerChoice;
     private final SnapshotFiles snapshots;
     private final DirectoryLock lock;
+    private final CommittedFile committed;
     private boolean closed;
 
-    private MmapStorage(Path dir, Disk disk, VoteFile votes, MmapRaftLog log, WriterChoice writerChoice,
+    private MmapStorage(Path dir, String group, Disk disk, VoteFile votes, MmapRaftLog log, WriterChoice writerChoice,
                         SnapshotFiles snapshots, DirectoryLock lock) {
         this.dir = dir;
+        this.group = group;
         this.disk = disk;
         this.identity = votes.identity();
         // The random half tells two copies of one directory apart, which count alike.
@@ -58,12 +65,13 @@ public final class MmapStorage implements Storage {
         this.writerChoice = writerChoice;
         this.snapshots = snapshots;
         this.lock = lock;
+        this.committed = CommittedFile.open(dir, identity, votes.bootCounter(), disk);
     }
 
     /**
      * Checks what {@link #open} needs of the JVM, before any directory is touched.
      *
-     * @throws RaftException when a JVM flag is missing; it names all that are
+     * @throws RaftException on Windows, and when a JVM flag is missing; it names all that are
      */
     public static void requireJvmFlags() {
         JvmFlags.check();
@@ -110,6 +118,7 @@ public final class MmapStorage implements Storage {
     }
 
     static void format(Path dir, Identity identity, Disk disk) {
+        Platform.CURRENT.requireSupported();
         if (!isEmpty(dir)) {
             throw new RaftException("directory " + dir + " is not empty; choose another for a new server, or start "
                 + "the server it belongs to");
@@ -121,6 +130,10 @@ public final class MmapStorage implements Storage {
                 disk.createDirectories(SegmentFiles.logDirectory(dir));
                 // First: what has a vote file is opened the next time, whatever became of this call.
                 disk.forceDirectory(dir.toRealPath().getParent());
+                if (identity.voter()) {
+                    StoreMark.FOUNDER.write(dir, identity.storeId(), disk);
+                    disk.forceDirectory(dir);
+                }
                 VoteFile.create(dir, identity, disk);
             } finally {
                 held.close();
@@ -193,10 +206,29 @@ public final class MmapStorage implements Storage {
      * @throws StorageException    when the disk fails or has no space for a segment
      */
     public static MmapStorage open(Path dir, MmapConfig config) {
-        return Threads.uninterrupted(() -> open(dir, config, RealDisk.REAL));
+        return open(dir, config, DEFAULT_GROUP_NAME);
+    }
+
+    /** Opens the directory as {@link #open(Path, MmapConfig)} does, under a {@link #groupName()}. */
+    public static MmapStorage open(Path dir, MmapConfig config, String groupName) {
+        return open(dir, config, groupName, ThreadOptions.defaults());
+    }
+
+    /**
+     * Opens the directory with a log thread that runs and waits as {@code logThread} says.
+     *
+     * @throws RaftException also when the factory or the supplier of the idle strategy fails
+     */
+    public static MmapStorage open(Path dir, MmapConfig config, String groupName, ThreadOptions logThread) {
+        Objects.requireNonNull(logThread, "logThread");
+        return Threads.uninterrupted(() -> open(dir, config, groupName, logThread, RealDisk.REAL));
     }
 
     static MmapStorage open(Path dir, MmapConfig config, Disk real) {
+        return open(dir, config, DEFAULT_GROUP_NAME, ThreadOptions.defaults(), real);
+    }
+
+    private static MmapStorage open(Path dir, MmapConfig config, String group, ThreadOptions logThread, Disk real) {
         JvmFlags.check();
         if (!isFormatted(dir)) {
             if (isEmpty(dir)) {
@@ -215,12 +247,15 @@ public final class MmapStorage implements Storage {
             final SpareSpace spare = new SpareSpace(disk);
             votes = VoteFile.open(dir, spare);
             Housekeeping.writeFilesAnew(dir, votes.slot(), spare);
+            if (votes.identity().standing() == Standing.VOTE_LOST) {
+                StoreMark.FOUNDER.erase(dir, disk); // it may succeed another directory, which no founder does
+            }
             snapshots = SnapshotFiles.open(dir, votes.identity().clusterId(), config.snapshotPace(), disk);
             final Path logDirectory = SegmentFiles.logDirectory(dir);
             disk.createDirectories(logDirectory);
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
-            final MmapRaftLog log = openLog(dir, config.withWriter(choice.writer()), votes, spare);
-            return new MmapStorage(dir, disk, votes, log, choice, snapshots, lock);
+            final MmapRaftLog log = openLog(dir, group, config.withWriter(choice.writer()), logThread, votes, spare);
+            return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock);
         } catch (IOException e) {
             release(snapshots, votes, lock);
             throw new StorageException("the log in " + dir + " cannot be opened: " + e
@@ -236,7 +271,8 @@ public final class MmapStorage implements Storage {
         }
     }
 
-    private static MmapRaftLog openLog(Path dir, MmapConfig config, VoteFile votes, SpareSpace disk)
+    private static MmapRaftLog openLog(Path dir, String group, MmapConfig config, ThreadOptions logThread,
+                                       VoteFile votes, SpareSpace disk)
         throws IOException {
         final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
         final Recovered recovered = findings.recovered();
@@ -255,7 +291,8 @@ public final class MmapStorage implements Storage {
             final Path runDirectory = SegmentFiles.runDirectory(dir, votes.bootCounter());
             disk.createDirectory(runDirectory);
             disk.forceDirectory(SegmentFiles.logDirectory(dir));
-            return start(config, votes.identity(), runDirectory, recovered, progress, length, disk);
+            return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
+                progress, length, logThread, disk);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
             throw e;
@@ -272,12 +309,13 @@ public final class MmapStorage implements Storage {
         throw new IOException(SegmentFiles.logDirectory(dir) + " holds something else each time it is read");
     }
 
-    private static MmapRaftLog start(MmapConfig config, Identity identity, Path runDirectory, Recovered recovered,
-                                     Progress progress, LogLength length, SpareSpace disk)
+    private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
+                                     Recovered recovered, Progress progress, LogLength length, ThreadOptions logThread,
+                                     SpareSpace disk)
         throws IOException {
-        final String name = "balsa-" + identity.nodeId();
+        final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"));
         final int firstSegment = recovered.lastSegment() + 1;
-        final Tail tail = new Tail(config.tailBytes());
+        final Tail tail = TailGrowth.firstTail(config);
         final DirectoryForces directories = new DirectoryForces(disk, progress);
         final ZeroedAhead zeros = new ZeroedAhead(disk, progress, config.segmentBytes(),
             disk.writesInPlace(runDirectory), System::nanoTime);
@@ -290,12 +328,12 @@ public final class MmapStorage implements Storage {
             disk.keep(runDirectory);
             journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
             writer = new LogWriter(identity, runDirectory, config, MmapRaftLog.maxRecordLength(config), tail, progress,
-                journal, preparer, disk, zeros, length, directories, recovered);
+                journal, preparer, disk, zeros, length, directories, recovered, idle);
             writer.begin();
             final ColdReader coldReader = new ColdReader(recovered.indexMap(), recovered.segments()::file, disk);
             final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, preparer,
-                coldReader, identity.durability(), name + "-log");
-            log.start();
+                coldReader, identity.durability(), name);
+            log.start(logThread.factory());
             return log;
         } catch (IOException | RuntimeException | Error e) {
             preparer.stop();
@@ -311,6 +349,11 @@ public final class MmapStorage implements Storage {
     @Override
     public Identity identity() {
         return identity;
+    }
+
+    @Override
+    public String groupName() {
+        return group;
     }
 
     @Override
@@ -340,7 +383,64 @@ public final class MmapStorage implements Storage {
 
     @Override
     public int newestLevel() {
-        return Membership.NEWEST_LEVEL;
+        return Levels.newest();
+    }
+
+    @Override
+    public boolean upgradesByItself() {
+        return has(StoreMark.FOUNDER, dir, identity, disk);
+    }
+
+    @Override
+    public boolean isSecondFounding() {
+        return has(StoreMark.SECOND_FOUNDING, dir, identity, disk);
+    }
+
+    @Override
+    public void markSecondFounding() {
+        try {
+            StoreMark.SECOND_FOUNDING.write(dir, identity.storeId(), disk);
+            disk.forceDirectory(dir);
+        } catch (IOException e) {
+            throw new StorageException("directory " + dir + " founded a group that existed already, and that could not"
+                + " be noted in it: " + e + "; move the directory away, and do not start it again", e);
+        }
+    }
+
+    @Override
+    public boolean isNamingKept() {
+        return has(StoreMark.NAMED, dir, identity, disk);
+    }
+
+    /** Only logs a failure: the mark holds no data, and a full disk must not stop the member. */
+    @Override
+    public void keepNaming(boolean isCommitted) {
+        Threads.uninterrupted(() -> {
+            try {
+                if (isCommitted) {
+                    StoreMark.NAMED.write(dir, identity.storeId(), disk);
+                    disk.forceDirectory(dir);
+                } else {
+                    StoreMark.NAMED.erase(dir, disk);
+                }
+            } catch (IOException e) {
+                LOGGER.log(System.Logger.Level.WARNING, StoreMark.NAMED.path(dir) + " cannot be changed (" + e
+                    + "): check the disk's space and rights, and wipe this directory if it is ever replaced");
+            }
+        });
+    }
+
+    /** Returns {@link #upgradesByItself()} of a directory without opening it; false if it is not formatted. */
+    public static boolean upgradesByItself(Path dir) {
+        return identityOf(dir).filter(identity -> has(StoreMark.FOUNDER, dir, identity, RealDisk.REAL)).isPresent();
+    }
+
+    private static boolean has(StoreMark mark, Path dir, Identity identity, Disk disk) {
+        try {
+            return mark.names(dir, identity.storeId(), disk);
+        } catch (IOException e) {
+            throw new RaftException("directory " + dir + " cannot be read: " + e + "; check its path and rights", e);
+        }
     }
 
     @Override
@@ -354,6 +454,18 @@ public final class MmapStorage implements Storage {
      */
     public SortedMap<Integer, String> formerAddresses() {
         return MembersFile.addresses(dir, disk);
+    }
+
+    @Override
+    public Optional<Committed> committed() {
+        return committed.entry();
+    }
+
+    @Override
+    public void keepCommitted(Committed entry) {
+        if (!closed) {
+            Threads.uninterrupted(() -> committed.keep(entry));
+        }
     }
 
     @Override

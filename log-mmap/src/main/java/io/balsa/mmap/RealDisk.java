@@ -1,15 +1,23 @@
 package io.balsa.mmap;
 
-import io.balsa.mmap.disk.Disk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Uses the disk of this machine. */
-final class RealDisk implements Disk {
-    static final Disk REAL = new RealDisk();
+import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.disk.OwnerOnly;
 
-    private RealDisk() {
+/** Uses the disk of this machine, with the calls that its {@link Platform} needs. */
+class RealDisk implements Disk {
+    static final Disk REAL = new RealDisk(Platform.CURRENT);
+
+    private final boolean linux;
+
+    RealDisk(Platform platform) {
+        linux = platform == Platform.LINUX;
     }
 
     @Override
@@ -18,12 +26,39 @@ final class RealDisk implements Disk {
     }
 
     @Override
+    public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
+        Disk.super.forcePart(channel, mapped, from, to);
+        emptyDriveCache(channel);
+    }
+
+    @Override
+    public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
+        final int written = Disk.super.writeForced(channel, source, position);
+        emptyDriveCache(channel);
+        return written;
+    }
+
+    private void emptyDriveCache(FileChannel channel) throws IOException {
+        if (!linux) {
+            force(channel, false);
+        }
+    }
+
+    @Override
     public void preallocate(Path file, long bytes) throws IOException {
-        Journal.preallocate(file, bytes);
+        Files.deleteIfExists(file);
+        OwnerOnly.createFile(file);
+        if (linux && FileSpace.canAllocate()) {
+            FileSpace.allocate(file, bytes);
+        } else {
+            FileSpace.reserveByFreeSpace(file, bytes);
+        }
     }
 
     @Override
     public void giveBack(Path file, long from, long to) throws IOException {
-        Journal.giveBack(file, from, to);
+        if (linux && FileSpace.canAllocate()) {
+            FileSpace.giveBack(file, from, to);
+        }
     }
 }

@@ -36,6 +36,9 @@ final class SegmentByMapping implements ActiveSegment {
     private static final int READ_BYTES = 64 << 10;
     /** From this length on, a call for all pages costs less than the kernel's work for each. */
     private static final int MANY_PAGES_BYTES = 2 * SegmentSpace.PAGE;
+    /** From this length on, the pages are brought in by a call that writes zeros. */
+    private static final int BULK_BYTES = 32 << 10;
+    private static final int ZERO_BYTES = 64 << 10;
 
     private final Journal journal;
     private final Disk disk;
@@ -44,6 +47,7 @@ final class SegmentByMapping implements ActiveSegment {
     private final int stepBytes;
     private final UnsafeBuffer frames = new UnsafeBuffer(0, 0);
     private final ByteBuffer found = ByteBuffer.allocateDirect(READ_BYTES);
+    private final ByteBuffer blank = ByteBuffer.allocateDirect(ZERO_BYTES);
     private FileChannel channel;
     /** Serves to force a range, and is never read or written: the library's own sync reports no errors. */
     private MappedByteBuffer mapped;
@@ -86,6 +90,9 @@ final class SegmentByMapping implements ActiveSegment {
         final int end = position + bytes.remaining();
         zeros.reach(end);
         storing = true;
+        if (end - position >= BULK_BYTES) {
+            zeroWholePages(position, end);
+        }
         journal.mapPages(0, WORD);
         journal.mapPages(position, end + Long.BYTES); // the library clears so much behind a record
         read(0, WORD);
@@ -97,6 +104,20 @@ final class SegmentByMapping implements ActiveSegment {
         }
         storing = false;
         storedTo = end;
+    }
+
+    /**
+     * Brings the pages that a long batch fills into the page cache by a call, which takes many at once where the
+     * mapping would take each by itself. The pages at the ends stay apart: later batches force them again, and the
+     * kernel writes what it has taken at once as a whole.
+     */
+    private void zeroWholePages(int from, int to) throws IOException {
+        final int last = to / SegmentSpace.PAGE * SegmentSpace.PAGE;
+        for (int at = BitUtil.align(from, SegmentSpace.PAGE); at < last;) {
+            final int length = Math.min(ZERO_BYTES - at % ZERO_BYTES, last - at);
+            disk.zero(channel, blank.clear().limit(length), at);
+            at += length;
+        }
     }
 
     private void append(ByteBuffer bytes, int position) throws IOException {

@@ -25,6 +25,9 @@ final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Freeing a whole segment at once takes a core and the disk for long enough to delay the log's forces. */
+    private static final int GIVE_BACK_STEP = 4 << 20;
 
     private final Path runDirectory;
     private final long segmentBytes;
@@ -111,16 +114,14 @@ final class SegmentPreparer implements Runnable {
             final boolean failed = prepared < segment && !tryPrepare(segment);
             final boolean spent = !disk.renew();
             // One at a time: a segment that is wanted meanwhile comes first. And a full disk gets space this way.
-            if (!directories.failed() && tidy()) {
-                continue;
-            }
+            final boolean tidied = !directories.failed() && tidy();
             final long untilForce = length.forceWhenDue();
             if (zeros.isDue()) {
-                LockSupport.parkNanos(this, zeros.step());
-            } else if (failed || spent || removalFailed) {
+                LockSupport.parkNanos(this, restAfter(zeros.step()));
+            } else if (!tidied && (failed || spent || removalFailed)) {
                 LockSupport.parkNanos(this, retryNanos);
                 retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
-            } else {
+            } else if (!tidied) {
                 retryNanos = FIRST_RETRY_NANOS;
                 if (prepared >= wanted && untilForce == LogLength.NOTHING_DUE) {
                     LockSupport.park(this);
@@ -191,13 +192,19 @@ final class SegmentPreparer implements Runnable {
             final long place = needed;
             final Optional<Map.Entry<Integer, Path>> oldest = segments.oldestBefore(IndexMap.segment(place));
             if (oldest.isPresent()) {
-                remove(oldest.get().getKey(), oldest.get().getValue());
+                final int segment = oldest.get().getKey();
+                if (segments.end(segment) - freed(segment) > 2 * GIVE_BACK_STEP
+                    && Files.exists(oldest.get().getValue())) {
+                    giveBackStep(segment, freed(segment) + GIVE_BACK_STEP);
+                } else {
+                    remove(segment, oldest.get().getValue());
+                }
             } else if (completeBefore < wanted - 1) {
                 cutOff(completeBefore);
                 completeBefore++;
             } else if (givenBack != place && IndexMap.segment(place) < completeBefore) {
-                giveFrontBack(segments.file(IndexMap.segment(place)), IndexMap.payload(place));
-                givenBack = place;
+                final int segment = IndexMap.segment(place);
+                giveBackStep(segment, Math.min(IndexMap.payload(place), freed(segment) + GIVE_BACK_STEP));
             } else {
                 return false;
             }
@@ -242,12 +249,28 @@ final class SegmentPreparer implements Runnable {
         }
     }
 
+    /** Returns up to where the front of this segment was given back. */
+    private int freed(int segment) {
+        return IndexMap.segment(givenBack) == segment ? IndexMap.payload(givenBack) : 0;
+    }
+
     /**
-     * The oldest segment is kept for the rest of it; the space of its front is given back. Its header stays, so that a
-     * recovery knows the file for what it is.
+     * Gives the front of the oldest segment back up to a place. Its header stays, so that a recovery knows the file for
+     * what it is. After a whole step this thread rests.
      */
-    private void giveFrontBack(Path file, int end) throws IOException {
-        disk.giveBack(file, SegmentSpace.BEGIN, end - SegmentView.WORD);
+    private void giveBackStep(int segment, int end) throws IOException {
+        final long startNanos = System.nanoTime();
+        final boolean whole = end - freed(segment) == GIVE_BACK_STEP;
+        disk.giveBack(segments.file(segment), SegmentSpace.BEGIN, end - SegmentView.WORD);
+        givenBack = IndexMap.location(segment, end);
+        if (whole) {
+            LockSupport.parkNanos(this, restAfter(System.nanoTime() - startNanos));
+        }
+    }
+
+    /** Returns how long to rest after a step: as long as it took, unless it met a stall of the disk. */
+    static long restAfter(long stepNanos) {
+        return Math.min(stepNanos, LONGEST_REST_NANOS);
     }
 
     /** Ends the thread and gives the unused segment free. */

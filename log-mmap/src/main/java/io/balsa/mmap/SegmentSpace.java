@@ -25,6 +25,9 @@ final class SegmentSpace {
     // For the end mark, and for the further index page that a million records would need.
     private static final int LIBRARY_END = 24 << 10;
     private static final int WORD = 4;
+    private static final int TURNS = 8;
+    /** Smaller segments are not made for speed. */
+    private static final int SMALLEST_STAGGERED = 16 << 20;
 
     private SegmentSpace() {
     }
@@ -49,5 +52,15 @@ final class SegmentSpace {
 
     static int softEnd(int segmentBytes) {
         return hardEnd(segmentBytes) - segmentBytes / 16;
+    }
+
+    /**
+     * Returns where a member leaves the first segment of a run, which is earlier the higher its id. Members write the
+     * same records, and would otherwise all begin each new segment at the same entry: a commit would wait for that,
+     * where it can do without any one member.
+     */
+    static int firstSoftEnd(int segmentBytes, int nodeId) {
+        final int turn = segmentBytes < SMALLEST_STAGGERED ? 0 : Math.floorMod(nodeId, TURNS);
+        return softEnd(segmentBytes) - turn * (segmentBytes / 4 / TURNS);
     }
 }

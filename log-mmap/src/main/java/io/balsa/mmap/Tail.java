@@ -1,7 +1,6 @@
 package io.balsa.mmap;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 import io.balsa.mmap.record.CompactionEncoder;
 import io.balsa.mmap.record.EntryEncoder;
@@ -26,7 +25,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  *
  * <p>A position counts bytes since the log was opened; its low bits are the offset in the ring. The loop thread alone
- * gives space free, and only behind what is durable, so what the log thread reads stays where it is.
+ * gives space free, and only behind what is durable, so what the log thread reads stays where it is. The ring
+ * starts small; {@link TailGrowth} replaces it.
  */
 final class Tail {
     static final int ITEM_HEADER = 16;
@@ -34,10 +34,28 @@ final class Tail {
     private static final int RECORD_LENGTH = 4;
     private static final int LOCATION = 8;
 
-    private final int capacity;
-    private final long offsetMask;
-    private final ByteBuffer bytes;
-    private final UnsafeBuffer buffer;
+    /** Holds the items from a position on; earlier ones are in the ring that it replaced. */
+    private static final class Ring {
+        final long from;
+        final int capacity;
+        final ByteBuffer bytes;
+        final UnsafeBuffer buffer;
+        Ring older;
+
+        Ring(long from, ByteBuffer memory, Ring older) {
+            this.from = from;
+            this.capacity = memory.capacity();
+            this.buffer = new UnsafeBuffer(memory);
+            this.bytes = memory.duplicate();
+            this.older = older;
+        }
+
+        int offset(long position) {
+            return (int) position & (capacity - 1);
+        }
+    }
+
+    private volatile Ring newest;
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final EntryEncoder entry = new EntryEncoder();
     private final TruncateEncoder truncate = new TruncateEncoder();
@@ -45,23 +63,47 @@ final class Tail {
     private final ResetEncoder reset = new ResetEncoder();
 
     Tail(int capacity) {
-        this.capacity = capacity;
-        this.offsetMask = capacity - 1L;
-        this.bytes = ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN);
-        this.buffer = new UnsafeBuffer(bytes);
+        newest = new Ring(0, ByteBuffer.allocateDirect(capacity), null);
     }
 
     int capacity() {
-        return capacity;
+        return newest.capacity;
     }
 
-    UnsafeBuffer buffer() {
-        return buffer;
+    /** Puts the items from {@code position} on into a larger ring. Earlier ones stay where the log thread has them. */
+    void growAt(long position, ByteBuffer larger) {
+        newest = new Ring(position, larger, newest);
     }
 
-    /** A view of the ring for one thread's checksums. */
-    ByteBuffer duplicate() {
-        return bytes.duplicate();
+    /** Whether items of the newest ring have been given free already. */
+    boolean hasLapped(long head) {
+        return head > newest.from;
+    }
+
+    /** Lets go of the smaller rings once {@code head} is a lap beyond them. */
+    void dropRingsBefore(long head) {
+        final Ring ring = newest;
+        if (ring.older != null && head - ring.from > ring.capacity) {
+            ring.older = null;
+        }
+    }
+
+    private Ring ringOf(long position) {
+        Ring ring = newest;
+        while (position < ring.from) {
+            ring = ring.older;
+        }
+        return ring;
+    }
+
+    /** Returns the buffer that holds the item at {@code position}. */
+    UnsafeBuffer buffer(long position) {
+        return ringOf(position).buffer;
+    }
+
+    /** Returns a view of that buffer whose limits belong to the log thread. */
+    ByteBuffer bytes(long position) {
+        return ringOf(position).bytes;
     }
 
     /** The most entries the ring can hold. */
@@ -75,7 +117,7 @@ final class Tail {
 
     /** Where an item of a record of this length begins if it goes behind {@code position}: records never wrap. */
     long start(long position, int recordLength) {
-        final int toEnd = capacity - (int) (position & offsetMask);
+        final int toEnd = newest.capacity - newest.offset(position);
         return itemLength(recordLength) <= toEnd ? position : position + toEnd;
     }
 
@@ -83,7 +125,7 @@ final class Tail {
     void putEntry(long position, long start, long index, long term, byte kind, DirectBuffer command, int offset,
                   int length) {
         final int record = claim(position, start, Records.ENTRY_OVERHEAD + length);
-        entry.wrapAndApplyHeader(buffer, record, header)
+        entry.wrapAndApplyHeader(newest.buffer, record, header)
             .index(index).term(term).kind(kind).putCommand(command, offset, length);
         header.bodyLength(Records.ENTRY_OVERHEAD + length - Records.HEADER);
         if (kind > RaftLog.COMMAND) {
@@ -94,14 +136,14 @@ final class Tail {
     /** Builds the item of a truncation. */
     void putTruncate(long position, long start, long fromIndex) {
         final int record = claim(position, start, Records.HEADER + TruncateEncoder.BLOCK_LENGTH);
-        truncate.wrapAndApplyHeader(buffer, record, header).fromIndex(fromIndex);
+        truncate.wrapAndApplyHeader(newest.buffer, record, header).fromIndex(fromIndex);
         header.bodyLength(TruncateEncoder.BLOCK_LENGTH);
     }
 
     /** Builds the item that says that entries up to {@code baseIndex} may be missing. */
     void putCompaction(long position, long start, long baseIndex, long baseTerm, long lastIndex) {
         final int record = claim(position, start, Records.HEADER + CompactionEncoder.BLOCK_LENGTH);
-        compaction.wrapAndApplyHeader(buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm)
+        compaction.wrapAndApplyHeader(newest.buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm)
             .lastIndex(lastIndex);
         header.bodyLength(CompactionEncoder.BLOCK_LENGTH);
     }
@@ -109,49 +151,49 @@ final class Tail {
     /** Builds the item of a reset. */
     void putReset(long position, long start, long baseIndex, long baseTerm) {
         final int record = claim(position, start, Records.HEADER + ResetEncoder.BLOCK_LENGTH);
-        reset.wrapAndApplyHeader(buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm);
+        reset.wrapAndApplyHeader(newest.buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm);
         header.bodyLength(ResetEncoder.BLOCK_LENGTH);
     }
 
     private int claim(long position, long start, int recordLength) {
         if (start != position) {
-            putItemHeader(offset(position), (int) (start - position), 0);
+            putItemHeader(newest.offset(position), (int) (start - position), 0);
         }
-        final int item = offset(start);
+        final int item = newest.offset(start);
         putItemHeader(item, itemLength(recordLength), recordLength);
         return item + ITEM_HEADER;
     }
 
     private void putItemHeader(int item, int itemLength, int recordLength) {
-        buffer.putInt(item, itemLength);
-        buffer.putInt(item + RECORD_LENGTH, recordLength);
-    }
-
-    int offset(long position) {
-        return (int) (position & offsetMask);
+        newest.buffer.putInt(item, itemLength);
+        newest.buffer.putInt(item + RECORD_LENGTH, recordLength);
     }
 
     /** The position behind the item at {@code position}. */
     long next(long position) {
-        return position + buffer.getInt(offset(position));
+        final Ring ring = ringOf(position);
+        return position + ring.buffer.getInt(ring.offset(position));
     }
 
-    /** The offset in {@link #buffer()} of the item's record. */
+    /** The offset in {@link #buffer} of the item's record. */
     int record(long position) {
-        return offset(position) + ITEM_HEADER;
+        return ringOf(position).offset(position) + ITEM_HEADER;
     }
 
     /** 0 when the item is padding. */
     int recordLength(long position) {
-        return buffer.getInt(offset(position) + RECORD_LENGTH);
+        final Ring ring = ringOf(position);
+        return ring.buffer.getInt(ring.offset(position) + RECORD_LENGTH);
     }
 
     void location(long position, long location) {
-        buffer.putLong(offset(position) + LOCATION, location);
+        final Ring ring = ringOf(position);
+        ring.buffer.putLong(ring.offset(position) + LOCATION, location);
     }
 
     /** Where the record lies on disk; to be asked for durable items only. */
     long location(long position) {
-        return buffer.getLong(offset(position) + LOCATION);
+        final Ring ring = ringOf(position);
+        return ring.buffer.getLong(ring.offset(position) + LOCATION);
     }
 }

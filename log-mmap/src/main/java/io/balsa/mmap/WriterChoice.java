@@ -30,7 +30,7 @@ public record WriterChoice(Writer writer, String reason) {
         if (!SAFE_TO_MAP.contains(type)) {
             return new WriterChoice(Writer.CALLS, type + " is not known to reserve space for mapped pages");
         }
-        if (!Journal.canAllocate()) {
+        if (!FileSpace.canAllocate()) {
             return new WriterChoice(Writer.CALLS, "Chronicle's native library did not load, and segments are sparse");
         }
         return new WriterChoice(Writer.MAPPED, type + " reserves space for mapped pages");

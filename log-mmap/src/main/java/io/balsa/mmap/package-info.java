@@ -12,6 +12,10 @@
  *    members                         ids of the members that the directory was made for, one line of text; or, if
  *                                    it was emptied to be rebuilt, where they were then, a line for each; not
  *                                    looked at once log or snapshot name the members
+ *    .founder                        the store id, where the directory was formatted to found a group
+ *    .committed                      how far the log was known to be committed at the last clean stop
+ *    .second-founding                the store id, where that group has turned out to exist already
+ *    .named                          the store id, where this directory has replaced another one for good
  *    log/
  *      run-0000000007/               one directory per start, by boot counter: a Chronicle Queue of its own
  *        19700101-12LX.cq4           segment 12 (the queue's clock counts segments as hours)
@@ -65,7 +69,7 @@
  * <p>A compaction record says that entries up to {@code baseIndex} may be missing; a reset record, that all entries
  * before it are void and the log goes on behind {@code baseIndex}. When it is durable, segments are deleted from the
  * oldest on, and the pages at the front of the oldest that stays are punched out: it reads as zeros from its header to
- * the first record that is needed.
+ * the first record that is needed. A large segment is punched out in steps before it is deleted.
  *
  * <p>Two faults are undetectable: damage to records forced in the last second before a power failure, with nothing
  * written after them, looks like a batch that was never forced. Before that second, and after a crash of the process
@@ -76,12 +80,14 @@
  * <ul>
  * <li>Records go through the library's appender into its mapping, see {@link io.balsa.mmap.SegmentByMapping}. The
  * library's {@code sync()} reports no errors and misses earlier chunks, so the log forces the batch's pages itself.
+ * <li>The pages that a long batch fills get zeros by a call first: the kernel then allocates many at once.
  * <li>The kernel may write mapped pages early and in any order. Checksums and the chain make that a torn tail like any
  * other, and the place that the library notes in its first page is never used by a recovery.
  * <li>Where a mapped page may find no space, {@link io.balsa.mmap.WriterChoice} takes
  * {@link io.balsa.mmap.SegmentByCalls}: a batch is written and forced by one call on a {@code DSYNC} channel.
  * Copy-on-write file systems get two calls: a write without space may be retried there, and a failed force never may.
  * The library then writes only a segment's first record and end mark.
+ * <li>On macOS every force ends in {@code FileChannel.force}; see {@link io.balsa.mmap.Platform}.
  * <li>Both writers rely on calls and mappings sharing one page cache, as Linux has on local disks.
  * <li>Each run has its own queue directory, because the library repairs or appends to files that it finds.
  * <li>Old records are read by calls: a bad sector under a mapping would kill the process. Mappings are advised for

@@ -43,6 +43,9 @@ class AllocationTest {
                 read += buffer.getByte(offset) + 1;
                 return true;
             };
+            while (log.roomFor(log.maxCommandLength()) != RaftLog.Room.YES) { // which grows the tail to its limit
+                Directories.pause();
+            }
             appendPollRead(log, onPersisted, onEntry);
 
             final Thread writer = thread("balsa-3-log");

@@ -16,11 +16,7 @@ import io.balsa.raft.spi.RaftLog;
 
 /** A second process, running one of the mains below with this test's class path. */
 final class ChildJvm {
-    private static final List<String> FLAGS = List.of(
-        "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED",
-        "--add-opens", "java.base/java.lang.reflect=ALL-UNNAMED",
-        "--add-exports", "java.base/sun.nio.ch=ALL-UNNAMED",
-        "--add-exports", "java.base/jdk.internal.ref=ALL-UNNAMED");
+    private static final List<String> FLAGS = List.of("@../engine/node/bin/jvm.args");
 
     private static final String WRITER = "writer";
 

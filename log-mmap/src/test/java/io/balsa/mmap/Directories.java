@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -134,6 +136,27 @@ final class Directories {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("entry " + atLeast + " is not reported durable");
             }
+            pause();
+        }
+    }
+
+    /** Returns the log's part of this type, for a test of what the log does not show. */
+    static <T> T partOf(RaftLog log, Class<T> type) {
+        final Field field = Stream.of(MmapRaftLog.class.getDeclaredFields()).filter(each -> each.getType() == type)
+            .findFirst().orElseThrow();
+        field.setAccessible(true);
+        try {
+            return type.cast(field.get(log));
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Waits for what the log's threads bring about, and fails if they never do. */
+    static void await(String what, BooleanSupplier condition) {
+        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!condition.getAsBoolean()) {
+            assertFalse(System.nanoTime() > deadline, () -> "waited in vain for " + what);
             pause();
         }
     }

@@ -25,6 +25,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.RaftLog.Room;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -156,6 +157,7 @@ class DiskFaultTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void whatTheDiskCalledDoneBeforeAForceFailedIsWrittenAnewAsWell(Forced failing) throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
@@ -186,6 +188,7 @@ class DiskFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void theCacheMayDropItAtAnyMomentOfTheNextStart() throws IOException {
         final int[] calls = {0};
         for (int dropped = 0; calls[0] >= dropped; dropped++) {
@@ -270,6 +273,7 @@ class DiskFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullDiskIsRefusedBeforeItIsHitAndLeavesRoomForANoOp() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         disk.full(false);
@@ -294,6 +298,7 @@ class DiskFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aFaultNobodyForesawIsRefusedAsAFullDiskIsAndPasses() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
@@ -408,6 +413,7 @@ class DiskFaultTest {
 
     /** Where a system cannot allocate ahead: the page that finds no space is a fault of memory, and the log is over. */
     @Test
+    @Tag("slow")
     void aRealFullDiskWithoutAllocationEndsTheLogAndLosesNothingAcknowledged() throws Exception {
         final Path mount = Files.createDirectory(temp.resolve("small-disk"));
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", mount.toString()),
@@ -440,6 +446,7 @@ class DiskFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aForceThatTakesTwoSecondsHoldsBackNothingButTheReport() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {

@@ -20,6 +20,7 @@ import java.util.zip.CRC32C;
 
 import io.balsa.mmap.Directories.Place;
 import io.balsa.mmap.record.RecordHeaderDecoder;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
@@ -63,7 +64,7 @@ class LevelTwoTest {
         assertEquals(List.of(), LogVerify.verify(dir));
         assertEquals(List.of(), SnapshotVerify.verify(dir));
         Directories.use(dir, storage -> {
-            assertEquals(Membership.NEWEST_LEVEL, storage.newestLevel());
+            assertEquals(Levels.newest(), storage.newestLevel());
             assertEquals(LevelTwoDirectory.IDENTITY.with(Standing.VOTER), storage.identity());
             final List<Membership.Entry> found = new ArrayList<>();
             storage.log().recoveredConfigurations((index, term, kind, buffer, offset, length) -> found

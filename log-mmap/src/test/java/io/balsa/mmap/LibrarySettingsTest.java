@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.BufferedReader;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,30 @@ class LibrarySettingsTest {
             assertEquals(List.of("{chronicle.table.store.timeoutMS=30000}"), output.lines().toList());
         }
         assertEquals(0, child.waitFor());
+    }
+
+    @Test
+    void theLibraryPrintsNoBanner() throws Exception {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Process child = ChildJvm.start(List.of(), Banner.class, dir);
+        try (BufferedReader output = ChildJvm.output(child)) {
+            assertEquals(List.of("silent: true"), output.lines().toList());
+        }
+        assertEquals(0, child.waitFor());
+    }
+
+    /** Opens the log, and prints the library's own switch: these tests have no logger that would show the banner. */
+    static final class Banner {
+        private Banner() {
+        }
+
+        public static void main(String[] args) throws ReflectiveOperationException {
+            Directories.use(Path.of(args[0]), storage -> {});
+            final Field silent = Class.forName("net.openhft.chronicle.core.internal.announcer.InternalAnnouncer")
+                .getDeclaredField("DISABLE_ANNOUNCEMENT");
+            silent.setAccessible(true);
+            System.out.println("silent: " + silent.get(null));
+        }
     }
 
     /** Writes some segments, and prints the library's properties. */

@@ -3,16 +3,18 @@ package io.balsa.mmap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.raft.spi.RaftLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+
+import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,7 @@ class LogBoundTest {
     private long most;
 
     @Test
+    @Tag("slow")
     void aLongRunStaysWithinTheBound() throws IOException {
         run(400_000, 5_000);
     }
@@ -60,12 +63,14 @@ class LogBoundTest {
                 () -> "the log begins at " + log.firstIndex());
             assertNoDeletedFileIsMapped();
         }
-        System.out.printf("%,d entries of %d bytes, %,d bytes on disk: at most %,d above what is kept and came since%n",
+        System.out.printf(Locale.ROOT,
+            "%,d entries of %d bytes, %,d bytes on disk: at most %,d above what is kept and came since%n",
             entries, ENTRY, Directories.diskBytes(dir), most);
         assertEquals(List.of(), LogVerify.verifyLog(dir));
     }
 
     @Test
+    @Tag("slow")
     void manyRestartsStayWithinTheBound() {
         dir = Directories.formatted(temp.resolve("node"));
         keep = 1 << 20;
@@ -143,7 +148,7 @@ class LogBoundTest {
     /** What came since an entry, with the library's part of each segment that it filled. */
     private long since(long index) {
         final long entries = (log.lastIndex() - index) * ENTRY;
-        final long perSegment = SegmentSpace.softEnd(CONFIG.segmentBytes()) - SegmentSpace.BEGIN;
+        final long perSegment = (long) SegmentSpace.softEnd(CONFIG.segmentBytes()) - SegmentSpace.BEGIN;
         return entries + entries / perSegment * SegmentSpace.BEGIN;
     }
 

@@ -31,6 +31,7 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +119,7 @@ class LogFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aNewServer() {
         failAtEveryCall(temp.resolve("nothing"), life -> {
             MmapStorage.format(life.dir, Directories.IDENTITY, life.disk);
@@ -147,6 +149,7 @@ class LogFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aMappedLogThatGrowsIsCutOffAndCompacted() {
         growCutOffAndCompact(MmapConfig.Writer.MAPPED);
         assertFailed("map", "read");
@@ -175,6 +178,7 @@ class LogFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aStartAfterACrashThatToreTheLog() {
         final Path former = killedWithATornTail();
         failAtEveryCall(former, life -> {
@@ -205,6 +209,7 @@ class LogFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aRebuild() {
         final Path former = killedWithATornTail();
         final Directories.Place third = Directories.records(former).get(3);

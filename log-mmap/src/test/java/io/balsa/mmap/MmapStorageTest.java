@@ -22,6 +22,7 @@ import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -42,6 +43,61 @@ class MmapStorageTest {
         assertTrue(MmapStorage.isFormatted(dir));
         assertRefused("not empty", () -> MmapStorage.format(dir, Directories.IDENTITY));
         Directories.use(dir, storage -> assertEquals(Directories.IDENTITY, storage.identity()));
+    }
+
+    @Test
+    void aSecondFoundingIsRememberedForItsDirectoryAlone() throws IOException {
+        final Path second = Directories.formatted(temp.resolve("second"));
+        Directories.use(second, storage -> {
+            assertFalse(storage.isSecondFounding());
+            storage.markSecondFounding();
+        });
+        Directories.use(second, storage -> assertTrue(storage.isSecondFounding()));
+
+        final Path next = Files.createDirectory(temp.resolve("next"));
+        Files.move(second.resolve(".second-founding"), next.resolve(".second-founding")); // as rm * leaves it
+        final Storage.Identity former = Directories.IDENTITY;
+        MmapStorage.format(next, new Storage.Identity(former.clusterId(), former.nodeId(), former.storeId() + 1, true));
+        Directories.use(next, storage -> assertFalse(storage.isSecondFounding()));
+    }
+
+    @Test
+    void aKeptNamingOutlastsALostLogButNotItsStoreId() throws IOException {
+        final Storage.Identity former = Directories.IDENTITY;
+        final Path named = Directories.formatted(temp.resolve("named"));
+        Directories.use(named, storage -> storage.keepNaming(true));
+        assertEquals(Storage.Standing.REBUILDING,
+            MmapStorage.prepareRebuild(named, former.clusterId(), former.nodeId()));
+        Directories.use(named, storage -> assertTrue(storage.isNamingKept()));
+
+        final Path next = Files.createDirectory(temp.resolve("next"));
+        Files.copy(named.resolve(".named"), next.resolve(".named")); // as rm * leaves it
+        MmapStorage.prepareRebuild(next, former.clusterId(), former.nodeId());
+        Directories.use(next, storage -> assertFalse(storage.isNamingKept()));
+
+        Directories.use(named, storage -> storage.keepNaming(false));
+        Directories.use(named, storage -> assertFalse(storage.isNamingKept()));
+    }
+
+    @Test
+    void onlyAFoundersDirectoryUpgradesByItself() throws IOException {
+        final Path founder = Directories.formatted(temp.resolve("founder"));
+        assertTrue(MmapStorage.upgradesByItself(founder));
+        Directories.use(founder, storage -> assertTrue(storage.upgradesByItself()));
+
+        final Path newcomer = Files.createDirectory(temp.resolve("newcomer"));
+        Files.move(founder.resolve(".founder"), newcomer.resolve(".founder")); // as rm * leaves it
+        assertFalse(MmapStorage.upgradesByItself(newcomer));
+        MmapStorage.format(newcomer, new Storage.Identity(1, 1, Directories.IDENTITY.storeId() + 1, false));
+        assertFalse(MmapStorage.upgradesByItself(newcomer));
+        Directories.use(founder, storage -> assertFalse(storage.upgradesByItself(), "as an older version left it"));
+    }
+
+    @Test
+    void aDemotedDirectoryIsNoFoundersAnyMore() {
+        final Path dir = Directories.formatted(temp.resolve("founder"));
+        Directories.use(dir, storage -> storage.votes().demote(1));
+        Directories.use(dir, storage -> assertFalse(storage.upgradesByItself()));
     }
 
     @Test

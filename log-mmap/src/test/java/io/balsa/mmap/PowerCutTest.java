@@ -366,6 +366,7 @@ class PowerCutTest {
 
     @Test
     @DisplayName("thirty power cuts of one node after the other, where entries count in memory")
+    @Tag("slow")
     void whatWasAcknowledgedInMemorySurvivesThirtyPowerCutsOfOneNode() throws IOException {
         durability = Durability.MEMORY_QUORUM;
         play(30);

@@ -14,6 +14,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ class RecordBatchTest {
     /** More than the library has a place for in the first page of its index. */
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void moreThanAMillionRecordsInOneSegment(MmapConfig.Writer writer) {
         final int count = 1_200_000;
         final MmapConfig config = new MmapConfig(128 << 20, 16 << 20).withWriter(writer);

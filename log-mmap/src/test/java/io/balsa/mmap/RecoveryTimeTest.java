@@ -12,10 +12,12 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a start takes with a long log, beside a start with none. */
+@Tag("slow")
 class RecoveryTimeTest {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final int ENTRIES = 1_000_000;

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -25,6 +26,7 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.BitUtil;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +136,28 @@ class SegmentByMappingTest {
     }
 
     @Test
+    void aLongBatchGetsZerosOnlyOnPagesThatItFills() {
+        final List<Long> bounds = new CopyOnWriteArrayList<>();
+        final Disk disk = new PlainDisk() {
+            @Override
+            public void zero(FileChannel channel, ByteBuffer zeros, long position) throws IOException {
+                bounds.addAll(List.of(position, position + zeros.remaining()));
+                super.zero(channel, zeros, position);
+            }
+        };
+        try (MmapStorage storage = withDurableEntries(disk)) {
+            assertEquals(List.of(), bounds, "short batches get none");
+            final int from = end(Directories.records(dir).getLast());
+            Directories.appendDurably(storage.log(), 1, 1, 6 * LENGTH);
+            assertEquals(BitUtil.align(from, PAGE), bounds.getFirst());
+            final int to = end(Directories.records(dir).getLast());
+            assertEquals(to - to % PAGE, bounds.getLast());
+        }
+        assertEquals(List.of(), LogVerify.verify(dir));
+        Directories.use(dir, after -> assertEquals(DURABLE + 1, Directories.terms(after.log()).size()));
+    }
+
+    @Test
     void anUnreadablePageBehindTheRecordsEndsTheLogAndLeavesItSound() {
         final BadSector disk = new BadSector();
         final MmapStorage storage = withDurableEntries(disk);
@@ -222,6 +246,7 @@ class SegmentByMappingTest {
     /** The interpreter throws the error at once; compiled code goes on first. */
     @ParameterizedTest
     @CsvSource({"0, 100, true", "4, 200000, true", "0, 100, false"})
+    @Tag("slow")
     void aRealFaultOfTheMappingEndsTheLogAndSparesTheProcess(int compiler, int entries, boolean afterTheCheck)
         throws Exception {
         final Process child = ChildJvm.start(List.of("-XX:TieredStopAtLevel=" + compiler, "-Dentries=" + entries,

@@ -32,6 +32,7 @@ import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class SnapshotDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void aBitThatFlipsAnywhereIsNoticedBeforeAWrongByteIsHandedOver() throws IOException {
         final SplittableRandom random = new SplittableRandom(1);
         final IntStream anywhere = random.ints(FLIPS, 0, whole.length);

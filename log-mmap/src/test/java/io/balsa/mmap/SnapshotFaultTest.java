@@ -26,6 +26,7 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,7 @@ class SnapshotFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aReceptionThatFailsAtAnyCallChangesNothingAndMayBeTriedAgain() {
         failAtEveryCall(this::receive);
     }

@@ -1,5 +1,6 @@
 package io.balsa.mapreduce;
 
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,6 +15,16 @@ public interface Engine {
 
     /** What it needs and does not find in this process, with what to do about it, in one line; empty if it can run. */
     Optional<String> missing();
+
+    /**
+     * Copies the file at a URI to a new local file. {@code mr run} needs a job's jars before it can describe the job.
+     *
+     * @param settings as for {@link #run}
+     * @throws InvalidJobException one line, if the file cannot be read
+     */
+    default void fetch(String uri, Path copy, Map<String, String> settings) {
+        throw new InvalidJobException("engine " + name() + " cannot fetch " + uri + "; give a local copy");
+    }
 
     /**
      * Runs a job and publishes its outputs.

@@ -1,5 +1,6 @@
 package io.balsa.mapreduce;
 
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.nio.file.Path;
@@ -7,10 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 import io.balsa.mapreduce.JobSpec.JobClasses;
+import io.balsa.mapreduce.code.HeldJars;
 
 /**
  * Describes a job, step by step; {@link #spec()} the last step. Classes are named and not passed as
@@ -24,6 +29,11 @@ public final class Job {
     private static final long DEFAULT_TASK_MEMORY = 48L << 20;
     private static final long DEFAULT_SPLIT_BYTES = 32L << 20;
     private static final int DEFAULT_MAX_ATTEMPTS = 4;
+    /** Hadoop's settings, by their present and former names, that change the keys of commands or their order. */
+    private static final Pattern KEY_SETTINGS = Pattern.compile("stream\\..*|mapreduce\\.(partition|fieldsel)\\..*"
+        + "|mapred\\.text\\.key\\..*|num\\.key\\.fields\\.for\\.partition|key\\.value\\.separator\\.in\\.input\\.line"
+        + "|map(red|reduce)?\\..*\\.(separator|(comparator|partitioner|groupfn)\\.class)"
+        + "|mapred\\.partitioner\\.class");
 
     private final String name;
     private String mapper = "";
@@ -35,11 +45,11 @@ public final class Job {
     private final List<String> jars = new ArrayList<>();
     private InputFormat format = InputFormat.LINES;
     private final List<String> inputs = new ArrayList<>();
-    private int reduces = 1;
+    private OptionalInt reduces = OptionalInt.empty();
     private boolean oneReduce;
-    private Path output = Path.of("out");
-    private Optional<Path> work = Optional.empty();
-    private long taskMemory = DEFAULT_TASK_MEMORY;
+    private String output = Locations.of("out");
+    private Optional<String> work = Optional.empty();
+    private OptionalLong taskMemory = OptionalLong.empty();
     private long splitBytes = DEFAULT_SPLIT_BYTES;
     private boolean lab;
     private boolean sortValues;
@@ -60,19 +70,46 @@ public final class Job {
     /** A {@link Mapper} or {@link ByteMapper}. */
     public Job mapper(Class<?> mapper) {
         this.mapper = mapper.getName();
+        options.remove(JobSpec.MAPPER);
         return this;
     }
 
     /** A {@link Reducer} or {@link ByteReducer}. */
     public Job reducer(Class<?> reducer) {
         this.reducer = reducer.getName();
+        options.remove(JobSpec.REDUCER);
         return this;
     }
 
     /** A {@link Combiner} or {@link LongCombiner}; none if this is not called. */
     public Job combiner(Class<?> combiner) {
         this.combiner = Optional.of(combiner.getName());
+        options.remove(JobSpec.COMBINER);
         return this;
+    }
+
+    /**
+     * Maps with a shell command, as Hadoop Streaming does. It reads the lines of one file, or of a part of one, and
+     * writes a line for each pair: key, tab, value.
+     */
+    public Job mapperCommand(String command) {
+        mapper = "";
+        return option(JobSpec.MAPPER, command);
+    }
+
+    /** Reduces with a shell command. It reads the pairs of one reduce as sorted lines, and writes that output. */
+    public Job reducerCommand(String command) {
+        reducer = "";
+        return option(JobSpec.REDUCER, command);
+    }
+
+    /**
+     * Combines what a {@link #mapperCommand} writes for one file, or split of one. The command reads sorted pairs and
+     * writes pairs.
+     */
+    public Job combinerCommand(String command) {
+        combiner = Optional.empty();
+        return option(JobSpec.COMBINER, command);
     }
 
     /** By default {@link HashPartitioner}. */
@@ -93,9 +130,33 @@ public final class Job {
         return this;
     }
 
-    /** Looks for the job's classes in this jar too. */
+    /** Adds a jar. The job runs a copy, and its classes come before those of the class path. */
     public Job jar(Path jar) {
-        jars.add(jar.toAbsolutePath().normalize().toString());
+        return jar(Locations.of(jar));
+    }
+
+    /** Adds a jar by its path or {@linkplain Locations URI}. */
+    public Job jar(String pathOrUri) {
+        jars.add(Locations.of(pathOrUri));
+        return this;
+    }
+
+    /**
+     * Adds a side file, or a folder of them, by its path or {@linkplain Locations URI}. The job's commands find it in
+     * their working folder under its own name, or under {@code NAME} if the text ends with {@code #NAME}.
+     *
+     * @throws InvalidJobException if another side file has that name
+     */
+    public Job file(String pathOrUri) {
+        final int mark = pathOrUri.lastIndexOf('#');
+        final boolean renamed = mark > pathOrUri.lastIndexOf('/');
+        final String location = Locations.of(renamed ? pathOrUri.substring(0, mark) : pathOrUri);
+        final String as = renamed ? pathOrUri.substring(mark + 1) : location.replaceAll("(?s).*/(?=[^/])|/+$", "");
+        final String other = options.putIfAbsent(JobSpec.FILE + as, location);
+        if (other != null && !other.equals(location)) {
+            throw new InvalidJobException("side files " + other + " and " + location + " are both named " + as
+                + "; add #NAME to one of them");
+        }
         return this;
     }
 
@@ -107,9 +168,10 @@ public final class Job {
     /**
      * Adds input: a file, a folder with all files below it, a glob like {@code texts/*.txt}, or {@code -} for standard
      * input. All files are taken in the order of their paths, each once. A pipe is read when the job begins.
+     * A {@linkplain Locations URI} may stand for a path.
      */
     public Job input(String fileOrGlob) {
-        inputs.add(fileOrGlob.equals("-") ? "/dev/stdin" : absolute(fileOrGlob));
+        inputs.add(fileOrGlob.equals("-") ? "/dev/stdin" : Locations.ofGlob(fileOrGlob));
         return this;
     }
 
@@ -121,8 +183,12 @@ public final class Job {
         return option(JobSpec.ENCODING, name);
     }
 
+    /**
+     * Sets the number of reduces, and so of outputs. With 0 the job is map-only: each map writes its pairs to an output
+     * of its own, unsorted, and the job needs no reducer.
+     */
     public Job reduces(int reduces) {
-        this.reduces = reduces;
+        this.reduces = OptionalInt.of(reduces);
         return this;
     }
 
@@ -137,23 +203,43 @@ public final class Job {
 
     /** The directory for the outputs; made if need be. */
     public Job output(Path directory) {
-        this.output = directory;
+        return output(Locations.of(directory));
+    }
+
+    /** Sets the directory for the outputs by its path or {@linkplain Locations URI}. */
+    public Job output(String pathOrUri) {
+        this.output = Locations.of(pathOrUri);
         return this;
     }
 
     /** The directory for intermediate files; by default {@code .mr} in the output directory. */
     public Job work(Path directory) {
-        this.work = Optional.of(directory);
+        return work(Locations.of(directory));
+    }
+
+    /** Sets the directory for intermediate files by its path or {@linkplain Locations URI}. */
+    public Job work(String pathOrUri) {
+        this.work = Optional.of(Locations.of(pathOrUri));
         return this;
     }
 
     /** Bytes that the buffers of one running task may hold. */
     public Job taskMemory(long bytes) {
-        this.taskMemory = bytes;
+        this.taskMemory = OptionalLong.of(bytes);
         return this;
     }
 
-    /** The length of a map task's part of a large file. */
+    /** Returns whether {@link #taskMemory} has been set. */
+    public boolean hasTaskMemory() {
+        return taskMemory.isPresent();
+    }
+
+    /** Sets {@link #reduces} and {@link #taskMemory}, each only if it has not been set. */
+    public Job defaults(int defaultReduces, long defaultTaskMemory) {
+        return reduces(reduces.orElse(defaultReduces)).taskMemory(taskMemory.orElse(defaultTaskMemory));
+    }
+
+    /** The length of a map task's part of a large file, and the most that it takes of small files. */
     public Job splitBytes(long bytes) {
         this.splitBytes = bytes;
         return this;
@@ -173,7 +259,7 @@ public final class Job {
     }
 
     /**
-     * Leaves out records on which the mapper throws, with all pairs they emitted, up to this many in each map task;
+     * Leaves out records on which the mapper throws, with all pairs they emitted, up to this many in each split;
      * each is reported with file and position. Records of {@link InputFormat#BLOCKS} are whole blocks.
      */
     public Job skipRecords(int most) {
@@ -213,22 +299,50 @@ public final class Job {
     }
 
     /**
-     * Returns the job as it travels, with all paths absolute.
+     * Returns the job as it travels, with all paths absolute. Where a jar is given by a URI, the engine that fetches
+     * it checks the classes.
      *
      * @throws InvalidJobException one line, if a number is out of bounds, or a class is missing or does not fit
      */
     public JobSpec spec() {
-        final Path out = output.toAbsolutePath().normalize();
+        return spec(jars);
+    }
+
+    /** Copies the jars for a run in this process. */
+    HeldJars holdJars() {
+        jars.forEach(jar -> Locations.requireLocal("jar", jar));
+        try {
+            return HeldJars.of(jars);
+        } catch (final IOException e) {
+            throw new InvalidJobException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    JobSpec spec(List<String> jarsToRun) {
         final JobSpec spec = new JobSpec(name,
-            new JobClasses(mapper, reducer, combiner, partitioner, keyCodec, valueCodec), jars, format, inputs,
-            oneReduce ? 1 : reduces,
-            out.toString(), work.map(path -> path.toAbsolutePath().normalize()).orElse(out.resolve(".mr")).toString(),
-            taskMemory, splitBytes, lab, sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, options);
-        JobCode.load(spec).close();
+            new JobClasses(mapper, reducer, combiner, partitioner, keyCodec, valueCodec), jarsToRun, format, inputs,
+            oneReduce ? 1 : reduces.orElse(1), output, work.orElse(Locations.resolve(output, ".mr")),
+            taskMemory.orElse(DEFAULT_TASK_MEMORY), splitBytes, lab, sortValues, maxSkipped, maxAttempts, taskTimeoutMs,
+            backups, options);
+        if (spec.mapperCommand().isPresent() || spec.reducerCommand().isPresent()) {
+            refuseKeySettings();
+        }
+        if (jarsToRun.stream().allMatch(Locations::isLocal)) {
+            JobCode.load(spec).close();
+        }
         if (!spec.encoding().isEmpty() && !spec.encoding().equals(JobSpec.NO_ENCODING)) {
             requireEncoding(spec.encoding());
         }
         return spec;
+    }
+
+    private void refuseKeySettings() {
+        final List<String> given = options.keySet().stream().filter(KEY_SETTINGS.asMatchPredicate()).toList();
+        if (!given.isEmpty()) {
+            throw new InvalidJobException("job " + name + " sets Hadoop's " + String.join(", ", given)
+                + ", which Balsa does not heed: a key ends at the first tab and sorts by its bytes; leave that out, "
+                + "and let the mapper write such keys");
+        }
     }
 
     private void requireEncoding(String encoding) {
@@ -242,9 +356,5 @@ public final class Job {
             throw new InvalidJobException("job " + name + " asks for the encoding " + encoding
                 + ", which this Java does not know; give one such as windows-1252, or " + JobSpec.NO_ENCODING);
         }
-    }
-
-    private static String absolute(String fileOrGlob) {
-        return fileOrGlob.startsWith("/") ? fileOrGlob : Path.of("").toAbsolutePath() + "/" + fileOrGlob;
     }
 }

@@ -2,13 +2,13 @@ package io.balsa.mapreduce;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+
+import io.balsa.mapreduce.code.ContextLoader;
+import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.code.JobLoader;
 
 /**
  * The classes of a job, found and looked over; makes an object of each for every task that needs one.
@@ -18,9 +18,14 @@ import java.util.Optional;
 public final class JobCode implements AutoCloseable {
     private final JobSpec spec;
     private final ClassLoader loader;
-    private final Optional<URLClassLoader> own;
+    private final Optional<JobLoader> own;
+    private final Supplier<ByteMapper> commandMapper;
+    private final Supplier<ByteReducer> commandReducer;
 
-    private JobCode(JobSpec spec, ClassLoader loader, Optional<URLClassLoader> own) {
+    private JobCode(JobSpec spec, ClassLoader loader, Optional<JobLoader> own, Supplier<ByteMapper> commandMapper,
+                    Supplier<ByteReducer> commandReducer) {
+        this.commandMapper = commandMapper;
+        this.commandReducer = commandReducer;
         this.spec = spec;
         this.loader = loader;
         this.own = own;
@@ -31,14 +36,18 @@ public final class JobCode implements AutoCloseable {
      *
      * @throws InvalidJobException one line, if a class or jar is missing or does not fit its place
      */
-    @SuppressWarnings("resource") // closed with what is returned
+    @SuppressWarnings({"resource", "try"}) // closed with what is returned
     public static JobCode load(JobSpec spec) {
-        final ClassLoader base = Optional.ofNullable(Thread.currentThread().getContextClassLoader())
-            .orElse(JobCode.class.getClassLoader());
-        final Optional<URLClassLoader> own = spec.jars().isEmpty() ? Optional.empty()
-            : Optional.of(new URLClassLoader(urls(spec.jars()), base));
-        final JobCode code = new JobCode(spec, own.map(ClassLoader.class::cast).orElse(base), own);
-        try {
+        final Optional<ClassLoader> shared =
+            spec.jars().isEmpty() ? Optional.of(JobLoader.context()) : HeldJars.loaderOf(spec.jars());
+        final Optional<JobLoader> own = shared.isPresent() ? Optional.empty() : Optional.of(open(spec.jars()));
+        final JobCode code = new JobCode(spec, shared.orElseGet(own::orElseThrow), own,
+            () -> {
+                throw outsideATask();
+            }, () -> {
+                throw outsideATask();
+            });
+        try (ContextLoader context = new ContextLoader(code.loader)) {
             code.check();
         } catch (final InvalidJobException e) {
             code.close();
@@ -47,9 +56,39 @@ public final class JobCode implements AutoCloseable {
         return code;
     }
 
+    private static JobLoader open(List<String> jars) {
+        try {
+            return JobLoader.open(jars);
+        } catch (final IOException e) {
+            throw new InvalidJobException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Returns the loader of the job's classes, which is to be the context loader of every thread that runs them. */
+    public ClassLoader loader() {
+        return loader;
+    }
+
+    /** Returns this code for one task, which runs the job's commands through the given mapper and reducer. */
+    public JobCode withCommands(Supplier<ByteMapper> mapper, Supplier<ByteReducer> reducer) {
+        return new JobCode(spec, loader, Optional.empty(), mapper, reducer);
+    }
+
+    private static IllegalStateException outsideATask() {
+        return new IllegalStateException("a job's command runs only within a task");
+    }
+
     private void check() {
-        mapper();
-        reducer();
+        if (spec.mapperCommand().isEmpty()) {
+            mapper();
+        }
+        if (spec.reducerCommand().isEmpty() && spec.reduces() > 0) {
+            reducer();
+        }
+        if (spec.mapperCommand().isPresent() || spec.reducerCommand().isPresent()) {
+            requireText(keyCodec());
+            requireText(valueCodec());
+        }
         final boolean numbers = hasNumbers();
         final Optional<Object> combiner = combiner();
         keyCodec();
@@ -61,30 +100,23 @@ public final class JobCode implements AutoCloseable {
         }
     }
 
-    private static URL[] urls(List<String> jars) {
-        final URL[] urls = new URL[jars.size()];
-        for (int i = 0; i < urls.length; i++) {
-            final Path jar = Path.of(jars.get(i));
-            if (!Files.isReadable(jar)) {
-                throw new InvalidJobException("no jar at " + jar + "; build it, or give its path");
-            }
-            try {
-                urls[i] = jar.toUri().toURL();
-            } catch (final MalformedURLException e) {
-                throw new InvalidJobException("the path " + jar + " of a jar cannot be used; rename it", e);
-            }
+    private void requireText(Codec<?> codec) {
+        if (!(codec instanceof StringCodec || codec instanceof BytesCodec)) {
+            throw new InvalidJobException("job " + spec.name() + " has a command, which reads and writes text, but "
+                + "encodes with " + codec.getClass().getName() + "; use StringCodec or BytesCodec");
         }
-        return urls;
     }
 
     /** Returns a new {@link Mapper} or {@link ByteMapper}. */
     public Object mapper() {
-        return oneOf("mapper", spec.classes().mapper(), Mapper.class, ByteMapper.class);
+        return spec.mapperCommand().isPresent() ? commandMapper.get()
+            : oneOf("mapper", spec.classes().mapper(), Mapper.class, ByteMapper.class);
     }
 
     /** Returns a new {@link Reducer} or {@link ByteReducer}. */
     public Object reducer() {
-        return oneOf("reducer", spec.classes().reducer(), Reducer.class, ByteReducer.class);
+        return spec.reducerCommand().isPresent() ? commandReducer.get()
+            : oneOf("reducer", spec.classes().reducer(), Reducer.class, ByteReducer.class);
     }
 
     /** Returns a new {@link Combiner} or {@link LongCombiner}, if the job has one. */
@@ -127,6 +159,8 @@ public final class JobCode implements AutoCloseable {
         } catch (final InvocationTargetException | ExceptionInInitializerError e) {
             throw new InvalidJobException(role + " " + name + " cannot be made: its constructor threw "
                 + e.getCause(), e);
+        } catch (final LinkageError e) {
+            throw new InvalidJobException(role + " " + name + " cannot be loaded: " + e + "; build its jar again", e);
         }
         if (!type.isInstance(instance) && !orType.isInstance(instance)) {
             throw new InvalidJobException(role + " " + name + " is neither a " + type.getSimpleName() + " nor a "

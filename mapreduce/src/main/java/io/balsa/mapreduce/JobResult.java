@@ -13,13 +13,21 @@ import io.balsa.mapreduce.task.SkippedRecord;
  * @param recordsOut pairs that mappers emitted
  * @param skipped    records that were left out, see {@link Job#skipRecords}
  * @param warnings   what may be wrong with the input, such as text that is not UTF-8; a line for each file
+ * @param inputFiles how many files the job read
+ * @param inputBytes their lengths at submission, as they are stored
  */
 public record JobResult(List<Path> outputs, Counters counters, long recordsIn, long recordsOut,
-                        List<SkippedRecord> skipped, List<String> warnings) {
+                        List<SkippedRecord> skipped, List<String> warnings, int inputFiles, long inputBytes) {
     public JobResult {
         outputs = List.copyOf(outputs);
         skipped = List.copyOf(skipped);
         warnings = List.copyOf(warnings);
+    }
+
+    /** Without the size of the input. */
+    public JobResult(List<Path> outputs, Counters counters, long recordsIn, long recordsOut,
+                     List<SkippedRecord> skipped, List<String> warnings) {
+        this(outputs, counters, recordsIn, recordsOut, skipped, warnings, 0, 0);
     }
 
     /** Without warnings. */

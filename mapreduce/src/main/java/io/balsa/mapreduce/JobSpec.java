@@ -2,30 +2,34 @@ package io.balsa.mapreduce;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.balsa.raft.spi.Levels;
+
 /**
  * A job as it travels: names of classes and numbers, nothing that runs. It goes into the replicated log, hence is
- * small. Made by {@link Job#spec()}, which also finds out whether the classes exist and fit.
+ * small. Made by {@link Job#spec()}, which also finds out whether the classes exist and fit. Each
+ * location is an absolute path or a URI, see {@link Locations}.
  *
  * @param name         for people
  * @param classes      what the job runs
- * @param jars         where to look for these classes beside the class path, absolute paths
+ * @param jars         where to look for these classes beside the class path
  * @param format       what one record is
- * @param inputs       files or globs over the last parts of a path, absolute
+ * @param inputs       files or globs over the last parts of a path
  * @param reduces      the number of reduce tasks, R in the paper; the outputs are {@code mr-out-0} to
- * {@code mr-out-(R-1)}
- * @param outDir       where the outputs go, absolute
- * @param workDir      where intermediate files go, absolute; readable by all workers
+ *                     {@code mr-out-(R-1)}; with 0, each map writes an output
+ * @param outDir       where the outputs go
+ * @param workDir      where intermediate files go; readable by all workers
  * @param taskMemory   bytes that the buffers of one running task may hold; what does not fit goes to files
  * @param splitBytes   the length of a split of a large file
  * @param lab          the rules of the course's lab 1: one map task a file, a task not reported in 10 s goes to another
  *                     worker, no renewal
  * @param sortValues   whether a reducer gets the values of a key in the order of their encoded bytes (secondary sort);
  *                     otherwise in the order of map tasks and, within one, of emission
- * @param maxSkipped   how many records each map task may leave out because the mapper threw on them
+ * @param maxSkipped   how many records each split may leave out because the mapper threw on them
  * @param maxAttempts  how often one task may fail before the job does
  * @param taskTimeoutMs after how long without a record consumed or emitted a task is given to another worker
  * @param backups      whether the last running tasks of a phase are tried a second time elsewhere (section 3.6 of the
@@ -49,7 +53,17 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     public static final String NO_ENCODING = "none";
     /** The option that holds the encoding: versions that do not know it read UTF-8. */
     static final String ENCODING = "mr.encoding";
+    /** The option by which the samples keep combining marks in words: versions that do not know it end a word there. */
+    public static final String MARKS_IN_WORDS = "mr.marksInWords";
     private static final String FOLDER = "mr.folder";
+    private static final String FITS_MEMORY = "mr.fitsMemory";
+    /** Begins the option of each side file; the file's name in the working folder follows. */
+    static final String FILE = "mr.file.";
+    /** Begins the option of each command. The name of the class that a command replaces is empty. */
+    private static final String COMMAND = "mr.command.";
+    static final String MAPPER = COMMAND + "mapper";
+    static final String COMBINER = COMMAND + "combiner";
+    static final String REDUCER = COMMAND + "reducer";
 
     /** @throws InvalidJobException if a number is out of its bounds or something is missing */
     public JobSpec {
@@ -58,8 +72,8 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         options = Collections.unmodifiableNavigableMap(new TreeMap<>(options));
         require(!name.isEmpty(), "a job needs a name");
         require(!inputs.isEmpty(), "job " + name + " has no input; give a file or a glob");
-        require(reduces >= 1 && reduces <= MAX_REDUCES,
-            "job " + name + " asks for " + reduces + " reduces; give 1 to " + MAX_REDUCES);
+        require(reduces >= 0 && reduces <= MAX_REDUCES,
+            "job " + name + " asks for " + reduces + " reduces; give 0 to " + MAX_REDUCES);
         require(taskMemory >= MIN_TASK_MEMORY && taskMemory <= MAX_TASK_MEMORY, "job " + name + " gives a task "
             + taskMemory + " bytes of memory; give " + MIN_TASK_MEMORY + " to " + MAX_TASK_MEMORY);
         require(splitBytes >= 1, "job " + name + " asks for splits of " + splitBytes + " bytes; give at least 1");
@@ -68,6 +82,21 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         require(taskTimeoutMs >= 1, "job " + name + " has a task timeout of " + taskTimeoutMs + " ms; give 1 or more");
         require(!lab || format == InputFormat.WHOLE_FILES,
             "job " + name + " is in lab mode but reads " + format + "; lab mode reads whole files");
+        below(COMMAND, options).forEach((role, command) -> require(!command.isBlank() && command.indexOf(0) < 0,
+            "the " + role + " of job " + name + " is no shell command; give one, such as cat"));
+        require(!options.containsKey(COMBINER) || options.containsKey(MAPPER),
+            "job " + name + " combines with a command but maps with a class; use a command or a class for both");
+        require(maxSkipped == 0 || !options.containsKey(MAPPER),
+            "job " + name + " skips records, but its mapper is a command; let the command skip them");
+        below(FILE, options).forEach((as, file) -> require(as.matches("(?!\\.\\.?$)[^/\\x00]+"),
+            "side file " + file + " cannot be named '" + as + "'; end it with #NAME, a name without a slash"));
+    }
+
+    private static NavigableMap<String, String> below(String prefix, NavigableMap<String, String> options) {
+        final NavigableMap<String, String> found = new TreeMap<>();
+        options.subMap(prefix, prefix + Character.MAX_VALUE)
+            .forEach((option, value) -> found.put(option.substring(prefix.length()), value));
+        return found;
     }
 
     private static void require(boolean condition, String otherwise) {
@@ -102,10 +131,89 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
 
     /** Returns this job with {@link #inputFolder}. */
     public JobSpec withInputFolder(String folder) {
+        return withOption(FOLDER, folder);
+    }
+
+    /** Returns this job with or without {@link #MARKS_IN_WORDS}, which all of its workers must know. */
+    public JobSpec withMarksInWords(boolean marks) {
+        return withOption(MARKS_IN_WORDS, Boolean.toString(marks));
+    }
+
+    private JobSpec withOption(String option, String value) {
         final TreeMap<String, String> more = new TreeMap<>(options);
-        more.put(FOLDER, folder);
+        more.put(option, value);
         return new JobSpec(name, classes, jars, format, inputs, reduces, outDir, workDir, taskMemory, splitBytes, lab,
             sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, more);
+    }
+
+    /** Returns the shell command that stands for the mapper's class, if there is one. */
+    public Optional<String> mapperCommand() {
+        return Optional.ofNullable(options.get(MAPPER));
+    }
+
+    /** Returns the shell command that combines what {@link #mapperCommand} writes, if there is one. */
+    public Optional<String> combinerCommand() {
+        return Optional.ofNullable(options.get(COMBINER));
+    }
+
+    /** Returns the shell command that stands for the reducer's class, if there is one. */
+    public Optional<String> reducerCommand() {
+        return Optional.ofNullable(options.get(REDUCER));
+    }
+
+    /** Returns the locations of the side files, by the names that they have in a command's working folder. */
+    public NavigableMap<String, String> files() {
+        return below(FILE, options);
+    }
+
+    /** Returns this job with copies of its {@link #jars} and {@link #files} in their place. */
+    public JobSpec withCopies(List<String> jarCopies, Map<String, String> fileCopies) {
+        final TreeMap<String, String> changed = new TreeMap<>(options);
+        fileCopies.forEach((as, copy) -> changed.put(FILE + as, copy));
+        return new JobSpec(name, classes, jarCopies, format, inputs, reduces, outDir, workDir, taskMemory, splitBytes,
+            lab, sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, changed);
+    }
+
+    /** Returns the first of the {@link Levels} at which a service can run this job. */
+    public int firstLevel() {
+        final boolean plain = reduces > 0 && files().isEmpty() && below(COMMAND, options).isEmpty();
+        return plain ? Levels.FIRST : Levels.PACKED_JOBS;
+    }
+
+    /**
+     * Refuses this job for an engine that has only local files.
+     *
+     * @throws InvalidJobException which names the first URI and its scheme
+     */
+    public JobSpec requireLocal() {
+        inputs.forEach(input -> Locations.requireLocal("input", input));
+        Locations.requireLocal("output", outDir);
+        Locations.requireLocal("work folder", workDir);
+        jars.forEach(jar -> Locations.requireLocal("jar", jar));
+        files().values().forEach(file -> Locations.requireLocal("side file", file));
+        return this;
+    }
+
+    /** Returns whether an {@link Engine} is to replace {@link #taskMemory} by what fits where a task runs. */
+    public boolean fitsMemory() {
+        return options.containsKey(FITS_MEMORY);
+    }
+
+    /** Returns this job with {@link #fitsMemory}. */
+    public JobSpec withFittedMemory() {
+        return withOption(FITS_MEMORY, "");
+    }
+
+    /** Returns this job with another {@link #taskMemory}. */
+    public JobSpec withTaskMemory(long bytes) {
+        return new JobSpec(name, classes, jars, format, inputs, reduces, outDir, workDir, bytes, splitBytes, lab,
+            sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, options);
+    }
+
+    /** Returns this job with its outputs elsewhere. */
+    public JobSpec withOutDir(String directory) {
+        return new JobSpec(name, classes, jars, format, inputs, reduces, directory, workDir, taskMemory, splitBytes,
+            lab, sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, options);
     }
 
     /** Returns this job with its intermediate files elsewhere. */

@@ -15,10 +15,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.mapreduce.JobSpec.JobClasses;
+import io.balsa.raft.spi.Levels;
 
 /** A job in bytes: a version, then its components in their order, an absent class as an empty name. */
 final class JobSpecCodec {
-    private static final int VERSION = 1;
+    private static final int PLAIN = 1;
+    /** Has the same layout. It marks commands, side files and map-only jobs, which a reader of 1 would misread. */
+    private static final int STREAMING = 2;
 
     private JobSpecCodec() {
     }
@@ -26,7 +29,7 @@ final class JobSpecCodec {
     static byte[] encode(JobSpec spec) {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
+            out.writeByte(spec.firstLevel() == Levels.FIRST ? PLAIN : STREAMING);
             out.writeUTF(spec.name());
             out.writeUTF(spec.classes().mapper());
             out.writeUTF(spec.classes().reducer());
@@ -63,9 +66,9 @@ final class JobSpecCodec {
     static JobSpec decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             final int version = in.readByte();
-            if (version != VERSION) {
-                throw new InvalidJobException("a job is written in version " + version + ", this program reads version "
-                    + VERSION + "; use the same program everywhere");
+            if (version != PLAIN && version != STREAMING) {
+                throw new InvalidJobException("a job is written in version " + version + ", this program reads up to "
+                    + STREAMING + "; use the same program everywhere");
             }
             final String name = readText(in);
             final JobClasses classes = new JobClasses(readText(in), readText(in), present(readText(in)),

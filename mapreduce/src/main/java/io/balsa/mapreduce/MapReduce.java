@@ -4,6 +4,8 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
+import io.balsa.mapreduce.code.ContextLoader;
+import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.MemoryRun;
 import io.balsa.mapreduce.data.SequentialRun;
 import io.balsa.mapreduce.data.Tasks;
@@ -48,7 +50,13 @@ public final class MapReduce {
     /** Runs a job as {@link #run(Job, Consumer)} does, on the given threads. */
     public static JobResult run(Job job, TaskThreads threads, Consumer<JobStatus> watch)
         throws JobFailedException, InterruptedException {
-        final JobSpec spec = job.spec();
+        try (HeldJars jars = job.holdJars()) {
+            return run(job.spec(jars.paths()).requireLocal(), threads, watch);
+        }
+    }
+
+    private static JobResult run(JobSpec spec, TaskThreads threads, Consumer<JobStatus> watch)
+        throws JobFailedException, InterruptedException {
         final LocalRun.End end = LocalRun.run(spec, new Tasks(), threads, watch);
         final JobStatus status = end.status();
         Warnings.log(status.warnings());
@@ -57,7 +65,7 @@ public final class MapReduce {
         }
         return new JobResult(end.outputs().stream().map(output -> Path.of(spec.outDir(), output.name())).toList(),
             status.counters(), status.map().recordsIn(), status.map().recordsOut(), end.skipped(),
-            status.warnings());
+            status.warnings(), status.input().files(), status.input().bytes());
     }
 
     /**
@@ -68,8 +76,11 @@ public final class MapReduce {
      * @throws JobFailedException   if the job's code threw, or its keys do not fit into the job's task memory
      * @throws InterruptedException if the calling thread was interrupted; the job's tasks have ended
      */
+    @SuppressWarnings("try") // the context is only to be closed
     public static JobResult runInMemory(Job job, OutputStream output) throws JobFailedException, InterruptedException {
-        return new MemoryRun(job.spec(), Runtime.getRuntime().availableProcessors()).run(output);
+        try (HeldJars jars = job.holdJars(); ContextLoader context = new ContextLoader(jars.loader())) {
+            return new MemoryRun(withReduces(job, jars), Runtime.getRuntime().availableProcessors()).run(output);
+        }
     }
 
     /**
@@ -79,7 +90,19 @@ public final class MapReduce {
      * @throws InvalidJobException if the job cannot run as it is described
      * @throws JobFailedException  if the job's code threw
      */
+    @SuppressWarnings("try") // the context is only to be closed
     public static JobResult runSequentially(Job job) throws JobFailedException {
-        return new SequentialRun(job.spec()).run();
+        try (HeldJars jars = job.holdJars(); ContextLoader context = new ContextLoader(jars.loader())) {
+            return new SequentialRun(withReduces(job, jars)).run();
+        }
+    }
+
+    /** The outputs of a map-only job are those of its map tasks, which only {@link #run(Job)} has. */
+    private static JobSpec withReduces(Job job, HeldJars jars) {
+        final JobSpec spec = job.spec(jars.paths()).requireLocal();
+        if (spec.reduces() == 0) {
+            throw new InvalidJobException("job " + spec.name() + " has no reduces; run it with MapReduce.run");
+        }
+        return spec;
     }
 }

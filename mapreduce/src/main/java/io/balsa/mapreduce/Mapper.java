@@ -1,8 +1,8 @@
 package io.balsa.mapreduce;
 
 /**
- * Makes pairs out of records. One instance serves one attempt of one task, on one thread. Equal records must give equal
- * pairs: a task may run more than once.
+ * Makes pairs out of records. One instance serves one file, or one split of a large file, on one thread. Equal records
+ * must give equal pairs: a task may run more than once.
  *
  * @param <K> see {@link Job#keys}
  * @param <V> see {@link Job#values}
@@ -13,6 +13,8 @@ public interface Mapper<K, V> {
     }
 
     /**
+     * Maps one record to any number of pairs.
+     *
      * @param record only valid during the call
      * @throws Exception fails the attempt, or leaves out the record with all its pairs, see {@link Job#skipRecords}
      */

@@ -1,11 +1,30 @@
 package io.balsa.mapreduce;
 
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /** What a running task offers to the code of a job. For the thread that runs the task. */
 public interface TaskContext {
     /** Returns the setting that the job was given under this name, or {@code otherwise}. */
     String option(String name, String otherwise);
+
+    /**
+     * Returns the task's copy of a side file, which it must only read.
+     *
+     * @throws IllegalArgumentException if {@link Job#file} has added none of this name
+     */
+    default Path file(String name) {
+        final String copy = option(JobSpec.FILE + name, "");
+        if (copy.isEmpty()) {
+            throw new IllegalArgumentException("the job has no side file " + name + "; add it with --file or Job.file");
+        }
+        return Path.of(copy);
+    }
+
+    /** Returns whether the job runs by the rules of lab 1, see {@link Job#lab}. */
+    default boolean isLab() {
+        return false;
+    }
 
     /** Adds to a counter of the job. Names that begin with {@code mr.} are the engine's. */
     void count(String name, long amount);

@@ -6,11 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the job that docs/mapreduce.md quotes. */
+/** Runs the jobs that docs/mapreduce.md quotes. */
 public final class ExampleJobTest {
     public static final class Words implements Mapper<String, Long> {
         @Override
@@ -19,6 +20,21 @@ public final class ExampleJobTest {
                 output.emit(word, 1L);
             }
         }
+    }
+
+    public static final class CountWords implements JobDefinition {
+        @Override
+        public Job define(Map<String, String> options) {
+            return Job.named("words").mapper(Words.class).combiner(LongSum.class).reducer(SumReducer.class)
+                .values(LongCodec.class).reduces(4);
+        }
+    }
+
+    @Test
+    void aDefinitionNeedsOnlyInputAndOutput(@TempDir Path books, @TempDir Path out) throws Exception {
+        Files.writeString(books.resolve("one.txt"), "raft raft\n");
+        MapReduce.run(new CountWords().define(Map.of()).input(books.toString()).output(out));
+        assertEquals("raft 2\n", String.join("", Texts.contents(out).values()));
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.Splits;
 import io.balsa.mapreduce.samples.LabWordCount;
 import io.balsa.mapreduce.samples.WordCount;
@@ -55,8 +56,8 @@ final class JobTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-            mistake("0 reduces; give 1 to 65536", job -> job.reduces(0)),
-            mistake("65537 reduces; give 1 to 65536", job -> job.reduces(65_537)),
+            mistake("-1 reduces; give 0 to 65536", job -> job.reduces(-1)),
+            mistake("65537 reduces; give 0 to 65536", job -> job.reduces(65_537)),
             mistake("5 bytes of memory; give 1048576 to", job -> job.taskMemory(5)),
             mistake("splits of 0 bytes", job -> job.splitBytes(0)),
             mistake("may skip -1 records", job -> job.skipRecords(-1)),
@@ -114,9 +115,9 @@ final class JobTest {
     void whatIsNoJobIsRefused() {
         final byte[] bytes = job().spec().encode();
         assertThrows(InvalidJobException.class, () -> JobSpec.decode(Arrays.copyOf(bytes, bytes.length / 2)));
-        bytes[0]++;
+        bytes[0] = 3;
         assertTrue(assertThrows(InvalidJobException.class, () -> JobSpec.decode(bytes)).getMessage()
-            .contains("version 2"));
+            .contains("version 3"));
     }
 
     @Test
@@ -140,7 +141,8 @@ final class JobTest {
     }
 
     private List<Split> splits(Job job) {
-        return Splits.of(job.spec(), directory.resolve("kept"));
+        return Splits.of(job.spec(), directory.resolve("kept"), InputFiles.LOCAL).stream().map(Split::withoutStamp)
+            .toList();
     }
 
     @Test
@@ -210,7 +212,7 @@ final class JobTest {
             Files.writeString(directory.resolve(name), "x");
         }
         final JobSpec plain = new WordCount().define(Map.of()).input(directory + "/x").spec();
-        final List<Split> splits = Splits.of(plain, directory);
+        final List<Split> splits = Splits.of(plain, directory, InputFiles.LOCAL);
         final InputRecord record = new InputRecord(Splits.withFolder(plain, splits).inputFolder());
         assertEquals(List.of("a/notes.txt", "b/notes.txt", "other.txt"),
             splits.stream().map(split -> record.wrap(split.file(), 0, new byte[0], 0, 0).name()).toList());
@@ -218,6 +220,6 @@ final class JobTest {
         withPipe.add(new Split(plain.workDir() + "/job-0123456789abcdef/inputs/stdin", 0, 1));
         assertEquals(directory + "/x/", Splits.withFolder(plain, withPipe).inputFolder());
         final JobSpec one = new WordCount().define(Map.of()).input(directory + "/x/a").spec();
-        assertEquals("", Splits.withFolder(one, Splits.of(one, directory)).inputFolder());
+        assertEquals("", Splits.withFolder(one, Splits.of(one, directory, InputFiles.LOCAL)).inputFolder());
     }
 }

@@ -22,6 +22,7 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.testkit.MemoryDir;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ final class TaskThreadsTest {
     }
 
     @Test
+    @Tag("slow")
     void aThousandTasksThatWaitShareAFewPlatformThreads() throws Exception {
         final int tasks = 1_000;
         final int before = platformThreads();

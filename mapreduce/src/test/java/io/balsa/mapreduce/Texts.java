@@ -50,7 +50,7 @@ public final class Texts {
             final byte[] text = random(random, words).getBytes(StandardCharsets.UTF_8);
             if (i % 3 == 2) {
                 try (OutputStream out = new GZIPOutputStream(
-                        Files.newOutputStream(directory.resolve("text" + i + ".txt.gz")))) {
+                    Files.newOutputStream(directory.resolve("text" + i + ".txt.gz")))) {
                     out.write(text);
                 }
             } else {
@@ -59,15 +59,20 @@ public final class Texts {
         }
     }
 
-    /** Returns the contents of all files of a directory by name, each byte as a character of its own. */
+    /** Returns the contents of the files in a directory by name, each byte as a character of its own. */
     public static Map<String, String> contents(Path directory) throws IOException {
         final Map<String, String> contents = new TreeMap<>();
         try (Stream<Path> files = Files.list(directory)) {
-            for (final Path file : files.filter(Files::isRegularFile).toList()) {
+            for (final Path file : files.filter(Texts::isData).toList()) {
                 contents.put(file.getFileName().toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
         return contents;
+    }
+
+    /** Every complete output has a marker, which has tests of its own. */
+    private static boolean isData(Path file) {
+        return Files.isRegularFile(file) && !file.endsWith("_SUCCESS");
     }
 
     /** Returns all files under a directory, hidden ones too. */
@@ -76,7 +81,7 @@ public final class Texts {
             return List.of();
         }
         try (Stream<Path> files = Files.walk(directory)) {
-            return new ArrayList<>(files.filter(Files::isRegularFile).sorted().toList());
+            return new ArrayList<>(files.filter(Texts::isData).sorted().toList());
         }
     }
 }

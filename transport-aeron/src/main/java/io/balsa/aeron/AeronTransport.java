@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.aeron.Aeron;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.DirectBuffer;
@@ -37,6 +37,8 @@ public final class AeronTransport implements Transport {
     private static final long OPEN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     /** After this long without a snapshot frame, and twice that at most, a peer's publication for them is given up. */
     static final long IDLE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** Aeron's timers run only while the loop is awake, and a peer gives up a connection after a silent second. */
+    private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LOOK_FOR_PUBLICATION_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LOOK_AFTER_PEERS_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -91,14 +93,13 @@ public final class AeronTransport implements Transport {
             .flatMap(own -> AddressLookup.ask(own, names));
         ownAddress = OwnAddress.of(config, known.values());
         final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, known.values());
-        unreachable.ifPresent(line -> GuardedLogger.of(AeronTransport.class).log(System.Logger.Level.WARNING, line));
+        unreachable.ifPresent(tuning.threads()::warnHere);
         toldUnreachable = unreachable.isPresent();
         final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, SocketBuffers.WANTED);
         SocketBuffers.granted(config.bind().forSnapshots(), forSnapshots(bound), SocketBuffers.WANTED);
         gates = new Gates(config.clusterKey(),
-            new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers));
-        gates.exposure(bound)
-            .ifPresent(line -> GuardedLogger.of(AeronTransport.class).log(System.Logger.Level.WARNING, line));
+            new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers), tuning.threads()::warn);
+        gates.exposure(bound).ifPresent(tuning.threads()::warnHere);
         final BufferDirectory directory = BufferDirectory.choose(config, sockets, loopback);
         plan = directory.plan();
         shortestDatagram = plan.controlMtu();
@@ -131,6 +132,11 @@ public final class AeronTransport implements Transport {
      */
     public static AeronTransport open(AeronConfig config) {
         return open(config, InetAddress::getByName, EmbeddedAeron.Tuning.NONE);
+    }
+
+    /** Opens as {@link #open(AeronConfig)} does, and begins warnings and the names of threads with {@code name}. */
+    public static AeronTransport open(AeronConfig config, String name) {
+        return open(config, InetAddress::getByName, EmbeddedAeron.Tuning.named(name));
     }
 
     static AeronTransport open(AeronConfig config, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
@@ -315,11 +321,11 @@ public final class AeronTransport implements Transport {
         if (!toldUnreachable) {
             final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, List.of(address))
                 .or(() -> advertised.flatMap(own -> OwnAddress.secondAddress(own, address)));
-            unreachable.ifPresent(EmbeddedAeron::warn);
+            unreachable.ifPresent(tuning.threads()::warn);
             toldUnreachable = unreachable.isPresent();
         }
         final BufferPlan sizes = tuning.isOnThisHost(address.getAddress()) ? plan : plan.offHost(config.mtu());
-        final BufferPlan fitted = gates.fit(sizes);
+        final BufferPlan fitted = sizes.leavingRoomFor(gates.overhead());
         shortestDatagram = Math.min(shortestDatagram, fitted.controlMtu());
         return fitted;
     }
@@ -430,7 +436,8 @@ public final class AeronTransport implements Transport {
         @Override
         public void await(long timeoutNs) {
             if (offeredBytes == 0) {
-                aeron.await(incomplete || changesTerms ? Math.min(timeoutNs, LOOK_FOR_PUBLICATION_NS) : timeoutNs);
+                aeron.await(Math.min(timeoutNs,
+                    incomplete || changesTerms ? LOOK_FOR_PUBLICATION_NS : LONGEST_SLEEP_NS));
             }
         }
 

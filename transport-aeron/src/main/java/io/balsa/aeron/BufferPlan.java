@@ -107,8 +107,9 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
     /** Shortens the datagrams that must fit a path by what is added to each; loopback has room to spare. */
     BufferPlan leavingRoomFor(int overhead) {
         final int mtu = controlMtu - overhead;
-        return loopback ? this : new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow, sockets, mtu, mtu,
-            mtu, false, total, grown);
+        return loopback || overhead == 0 ? this
+            : new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow, sockets, mtu, mtu, mtu, false, total,
+                grown);
     }
 
     /** Aeron's datagrams are multiples of its header. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
+import io.balsa.aeron.internal.Hmac;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class ClusterKey {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
     /** Shorter than a key, since a path has repeated slashes merged. */
     private static final Pattern KEY_IN_PATH = Pattern.compile("[A-Za-z0-9+/]{36}=(?![A-Za-z0-9/])");
-    private static final Pattern SEPARATOR = Pattern.compile("#.*|[\\s,]");
+    private static final Pattern SEPARATOR = Pattern.compile("#.*|[\\s\\h,\\uFEFF]");
 
     private final List<String> entries;
 
@@ -63,6 +64,9 @@ public final class ClusterKey {
     }
 
     private static ClusterKey parse(String text, String source) {
+        if (text.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException(source + " is binary or in UTF-16; save the key as text in UTF-8");
+        }
         final List<String> entries = SEPARATOR.splitAsStream(text).filter(entry -> !entry.isEmpty()).toList();
         for (int i = 0; i < entries.size(); i++) {
             if (!entries.get(i).equals(NONE) && !KEY.matcher(entries.get(i)).matches()) {

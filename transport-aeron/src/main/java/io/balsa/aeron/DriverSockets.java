@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.aeron.driver.MediaDriver;
+import io.balsa.aeron.internal.seal.Gates;
 
 /**
  * Gives a media driver {@link SendingSocket}s and {@link ListeningSocket}s, and holds what they share. The driver moves
@@ -22,6 +23,7 @@ final class DriverSockets {
     /** The checks whose peer does not answer; mostly none. */
     final List<PortCheck> watching = new ArrayList<>();
     private long batch;
+    private boolean trustsBell;
     private boolean hasMore;
 
     /**
@@ -48,10 +50,17 @@ final class DriverSockets {
 
     void beginBatch() {
         batch++;
+        bell.releaseClosed();
+        trustsBell = bell.hasJustLooked(System.nanoTime());
     }
 
     long batch() {
         return batch;
+    }
+
+    /** Whether this batch may pass over the sockets that the bell has found empty. */
+    boolean trustsBell() {
+        return trustsBell;
     }
 
     /** Asks for another turn in this batch. */

@@ -14,7 +14,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.LogBufferDescriptor;
-import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -22,6 +22,7 @@ import org.agrona.LangUtil;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
@@ -40,6 +41,9 @@ final class EmbeddedAeron implements AutoCloseable {
     static final long CONNECTION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     /** A receiver drops a connection after this long without a datagram. */
     static final long IMAGE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Driver and client judge each other's life by an epoch clock. This one follows no step of the wall clock. */
+    private static final EpochClock STEADY_CLOCK = steadyClock(System.currentTimeMillis(), System.nanoTime());
 
     private final BufferDirectory directory;
     private final MediaDriver driver;
@@ -63,16 +67,17 @@ final class EmbeddedAeron implements AutoCloseable {
     }
 
     static EmbeddedAeron launch(Optional<LinkFaults> faults, Gates gates, BufferDirectory directory, Tuning tuning) {
-        final Errors errors = new Errors(new Shortage(directory.path(), EmbeddedAeron::warn),
-            new SendTrouble(EmbeddedAeron::warn), new RemovedFolders(directory, EmbeddedAeron::warn));
+        final TransportThreads threads = tuning.threads();
+        final Errors errors = new Errors(new Shortage(directory.path(), threads::warn),
+            new SendTrouble(threads::warn), new RemovedFolders(directory, threads::warn));
         final MediaDriver.Context driverContext = driverContext(directory, errors);
         final Aeron.Context clientContext = clientContext(directory, errors);
         SocketBell bell = null;
         MediaDriver driver = null;
         try {
             bell = new SocketBell();
-            final Flows flows =
-                new Flows(tuning::isOnThisHost, directory.growthLimit(), new LogAllocator(directory, tuning::offLoop));
+            final Flows flows = new Flows(tuning::isOnThisHost, directory.growthLimit(),
+                new LogAllocator(directory, tuning::offLoop), threads);
             final DriverSockets sockets = new DriverSockets(bell, gates, flows, faults);
             sockets.installIn(driverContext);
             tuning.apply(driverContext, clientContext);
@@ -167,12 +172,6 @@ final class EmbeddedAeron implements AutoCloseable {
         errors.removedFolders.look();
     }
 
-    /** On a thread of its own: the loop must not wait for a log file. */
-    static void warn(String message) {
-        Thread.ofPlatform().daemon().name("balsa-log")
-            .start(() -> GuardedLogger.of(AeronTransport.class).log(System.Logger.Level.WARNING, message));
-    }
-
     @Override
     public void close() {
         CloseHelper.quietCloseAll(client, driver, sockets.bell);
@@ -184,11 +183,16 @@ final class EmbeddedAeron implements AutoCloseable {
             + (cause == null ? "its thread was interrupted" : cause) + "; restart this node", cause);
     }
 
+    private static EpochClock steadyClock(long startMs, long startNs) {
+        return () -> startMs + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    }
+
     private static MediaDriver.Context driverContext(BufferDirectory directory, ErrorHandler errors) {
         final BufferPlan plan = directory.plan();
         return new MediaDriver.Context()
             .aeronDirectoryName(directory.path().toString())
             .threadingMode(ThreadingMode.INVOKER)
+            .epochClock(STEADY_CLOCK)
             .asyncExecutorEnabled(false)
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
@@ -228,6 +232,7 @@ final class EmbeddedAeron implements AutoCloseable {
         return new Aeron.Context()
             .aeronDirectoryName(directory.path().toString())
             .useConductorAgentInvoker(true)
+            .epochClock(STEADY_CLOCK)
             .clientLock(NoOpLock.INSTANCE)
             .awaitingIdleStrategy(YieldingIdleStrategy.INSTANCE)
             .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(PAUSE_SURVIVED_NS))
@@ -247,12 +252,30 @@ final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    /** Changes the contexts before they are used; for tests. */
+    /** Names the threads and, for tests, changes the contexts before they are used. */
     @FunctionalInterface
     interface Tuning {
         Tuning NONE = (driver, client) -> {};
 
+        static Tuning named(String name) {
+            return new Tuning() {
+                @Override
+                public void apply(MediaDriver.Context driver, Aeron.Context client) {
+                    // the contexts stay as they are
+                }
+
+                @Override
+                public TransportThreads threads() {
+                    return new TransportThreads(name);
+                }
+            };
+        }
+
         void apply(MediaDriver.Context driver, Aeron.Context client);
+
+        default TransportThreads threads() {
+            return TransportThreads.UNNAMED;
+        }
 
         /** Whether one long datagram gets there, without a network that needs congestion control. */
         default boolean isOnThisHost(InetAddress address) {
@@ -261,7 +284,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
         /** Runs the allocation of a long log. */
         default void offLoop(Runnable task) {
-            Thread.ofPlatform().daemon().name("balsa-buffers").start(task);
+            threads().start("buffers", task);
         }
     }
 

@@ -16,6 +16,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 /** Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. */
 final class Flows {
     final LogAllocator allocator;
+    final TransportThreads threads;
     private final Predicate<InetAddress> isOnThisHost;
     private final long growthLimit;
     private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
@@ -24,7 +25,8 @@ final class Flows {
     private SendFlow initialized;
     private AtomicCounter mappedBytes;
 
-    Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator) {
+    Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator, TransportThreads threads) {
+        this.threads = threads;
         this.allocator = allocator;
         this.isOnThisHost = isOnThisHost;
         this.growthLimit = growthLimit;

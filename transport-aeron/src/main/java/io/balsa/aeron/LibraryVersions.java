@@ -12,6 +12,8 @@ public final class LibraryVersions {
     /** The version that the oldest Aeron is built on. */
     private static final String OLDEST_AGRONA = "2.4.1";
     private static final String OLDEST_AERON = "1.51.0";
+    /** Lacks a switch of the driver that is needed. A driver that went around its sockets would bypass the seal. */
+    private static final String TOO_NEW_AERON = "1.52";
     private static final String ADVICE = "; import io.balsa:bom first in dependencyManagement";
 
     private LibraryVersions() {
@@ -29,21 +31,30 @@ public final class LibraryVersions {
     }
 
     static void require(Optional<String> agrona, Optional<String> client, Optional<String> driver) {
-        agrona.ifPresent(found -> requireAtLeast("org.agrona:agrona", found, OLDEST_AGRONA));
-        client.ifPresent(found -> requireAtLeast("io.aeron:aeron-client", found, OLDEST_AERON));
-        driver.ifPresent(found -> requireAtLeast("io.aeron:aeron-driver", found, OLDEST_AERON));
+        agrona.ifPresent(found -> requireAtLeast("org.agrona:agrona", found, OLDEST_AGRONA, " or newer"));
+        client.ifPresent(found -> requireAtLeast("io.aeron:aeron-client", found, OLDEST_AERON, ""));
+        driver.ifPresent(found -> requireAtLeast("io.aeron:aeron-driver", found, OLDEST_AERON, ""));
         if (client.isPresent() && driver.isPresent() && !client.equals(driver)) {
             throw new TransportException("the class path has aeron-client " + client.get() + " and aeron-driver "
                 + driver.get() + ", which must be of one version" + ADVICE);
         }
+        driver.or(() -> client).filter(found -> compare(found, TOO_NEW_AERON).orElse(-1) >= 0).ifPresent(found -> {
+            throw new TransportException("the class path has Aeron " + found + ", Balsa needs " + OLDEST_AERON
+                + " or a later one before " + TOO_NEW_AERON + ADVICE);
+        });
     }
 
-    private static void requireAtLeast(String library, String found, String oldest) {
-        final String numbers = found.replaceFirst("[^0-9.].*", "");
-        if (numbers.matches("\\d.*") && Version.parse(numbers).compareTo(Version.parse(oldest)) < 0) {
+    private static void requireAtLeast(String library, String found, String oldest, String wanted) {
+        if (compare(found, oldest).orElse(0) < 0) {
             throw new TransportException(
-                "the class path has " + library + " " + found + ", Balsa needs " + oldest + " or newer" + ADVICE);
+                "the class path has " + library + " " + found + ", Balsa needs " + oldest + wanted + ADVICE);
         }
+    }
+
+    /** Returns nothing for a private build without numbers. */
+    private static Optional<Integer> compare(String found, String other) {
+        return Optional.of(found.replaceFirst("[^0-9.].*", "")).filter(numbers -> numbers.matches("\\d.*"))
+            .map(numbers -> Version.parse(numbers).compareTo(Version.parse(other)));
     }
 
     static Optional<String> versionOf(String className, String title) {

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;

@@ -13,6 +13,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.balsa.aeron.internal.seal.Gate;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -41,20 +42,20 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
         reader = new SocketReader(this::read, gate);
         clock = driver.nanoClock();
         overflow = new SocketOverflow(Path.of("/proc/self/net"), socketRcvbufLength(),
-            task -> Thread.ofPlatform().daemon().name("balsa-socket-check").start(task), EmbeddedAeron::warn,
+            task -> sockets.flows.threads.start("socket-check", task), sockets.flows.threads::warn,
             clock.nanoTime());
     }
 
     @Override
     public void openChannel() {
         super.openChannel();
-        sockets.bell.hear(receiveDatagramChannel);
+        sockets.bell.hear(receiveDatagramChannel, reader);
         port = receiveDatagramChannel.socket().getLocalPort();
     }
 
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
-        return reader.next(buffer, sockets.batch());
+        return reader.next(buffer, sockets.batch(), sockets.trustsBell());
     }
 
     @Override

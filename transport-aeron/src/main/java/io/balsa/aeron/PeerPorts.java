@@ -3,6 +3,8 @@ package io.balsa.aeron;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
+import io.balsa.aeron.internal.seal.PortName;
+
 /**
  * Names the two ports of each node of one group.
  *

@@ -32,18 +32,19 @@ final class PortCheck {
         if (!isAnswered) {
             sockets.watching.add(this);
         }
+        final TransportThreads threads = sockets.flows.threads;
         final int port = address.getPort();
         if (neverReached.isNews(wasReached, !isHeard, nowNs)) {
-            EmbeddedAeron.warn(peer + " has not answered on UDP port " + port + " yet. Start it; if it runs, let "
+            threads.warn(peer + " has not answered on UDP port " + port + " yet. Start it; if it runs, let "
                 + "datagrams to and from that port pass the firewalls, and have it bind that very address");
         }
         if (oneWay.isNews(isAnswered, isHeard, nowNs)) {
-            EmbeddedAeron.warn(peer + " does not answer on UDP port " + port + ", though its host sends to this node. "
+            threads.warn(peer + " does not answer on UDP port " + port + ", though its host sends to this node. "
                 + "If it runs with the same cluster key, a firewall drops datagrams to that port, or the answers, "
                 + "which go to random ports here: let both pass");
         }
         if (snapshots.isNews(snapshot.isAnswered(), isAnswered && snapshot.isOpen(), nowNs)) {
-            EmbeddedAeron.warn(peer + " needs a snapshot and does not answer on UDP port " + (port + 1)
+            threads.warn(peer + " needs a snapshot and does not answer on UDP port " + (port + 1)
                 + ", so it cannot catch up. Let that port pass the firewalls as port " + port + " does");
         }
     }

@@ -21,6 +21,8 @@ import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.Header;
+import io.balsa.aeron.internal.seal.Gates;
+import io.balsa.aeron.internal.seal.PortName;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TimerSlack;
@@ -83,7 +85,7 @@ public final class RequestLink implements AutoCloseable {
                         InetSocketAddress own, AddressLookup.NameService names, RequestHandler handler) {
         this.directory = directory;
         this.gates = gates;
-        this.plan = gates.fit(plan);
+        this.plan = plan.leavingRoomFor(gates.overhead());
         this.aeron = aeron;
         this.names = names;
         this.handler = handler;
@@ -132,7 +134,8 @@ public final class RequestLink implements AutoCloseable {
             tuning.isOnThisHost(address));
         final LinkDirectory directory = LinkDirectory.claim(base);
         try {
-            return open(directory, new Gates(key, PortName.Directory.OF_LINKS), plan, own, names, tuning, handler);
+            final Gates gates = new Gates(key, PortName.Directory.OF_LINKS, TransportThreads.UNNAMED::warn);
+            return open(directory, gates, plan, own, names, tuning, handler);
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;

@@ -47,7 +47,7 @@ final class SendFlow extends UnicastFlowControl {
         this.initialTermId = initialTermId;
         this.termLength = termLength;
         positionBits = LogBufferDescriptor.positionBitsToShift(termLength);
-        stuckGap = new StuckGap(channel.remoteData(), EmbeddedAeron::warn);
+        stuckGap = new StuckGap(channel.remoteData(), flows.threads::warn);
         flows.onInitialized(this);
     }
 

@@ -10,6 +10,7 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.balsa.aeron.internal.seal.Gate;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -39,7 +40,7 @@ final class SendingSocket extends SendChannelEndpoint {
     @Override
     public void openChannel() {
         super.openChannel();
-        sockets.bell.hear(receiveDatagramChannel);
+        sockets.bell.hear(receiveDatagramChannel, reader);
     }
 
     @Override
@@ -57,7 +58,7 @@ final class SendingSocket extends SendChannelEndpoint {
 
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
-        final InetSocketAddress source = reader.next(buffer, sockets.batch());
+        final InetSocketAddress source = reader.next(buffer, sockets.batch(), sockets.trustsBell());
         if (source != null && leavesHost) {
             sockets.expectMore(); // all reports are read before a datagram is taken for lost
         }

@@ -5,6 +5,8 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.driver.FeedbackDelayGenerator;
@@ -15,14 +17,21 @@ import io.balsa.raft.spi.TransportException;
  * Lets the thread that runs a media driver sleep until a datagram comes for it, or somebody rings. It waits for all of
  * the driver's sockets, which the driver itself only polls.
  *
+ * <p>A wait also tells which sockets hold datagrams, so the driver leaves the others alone for a moment. That loses
+ * nothing: the next wait ends at once for a datagram that came meanwhile, and a thread that stays awake reads all.
+ *
  * <p>The driver's timers may be late by as long as its thread sleeps. They clean up and keep connections alive, but for
  * one: a lost datagram is asked for again after a delay, and that is worth waking up for.
  */
 final class SocketBell implements Transport.Bell, AutoCloseable {
     private static final long MILLI_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Covers the few cycles that follow a wait, and is the longest that a busy thread overlooks a datagram. */
+    private static final long LOOK_HOLDS_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final Selector selector;
+    private final List<DatagramChannel> heard = new ArrayList<>();
     private long askAgainNs = System.nanoTime();
+    private long lookHoldsUntilNs = System.nanoTime();
     /** The driver notices in one turn that a delay is over, and asks in the next. */
     private boolean isAboutToAsk;
 
@@ -34,12 +43,31 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         }
     }
 
-    /** The driver has opened this socket: what comes there ends a wait. That it is closed is noticed. */
-    void hear(DatagramChannel socket) {
+    /** The driver has opened this socket: what comes there ends a wait. */
+    void hear(DatagramChannel socket, SocketReader reader) {
         try {
-            socket.register(selector, SelectionKey.OP_READ);
+            socket.register(selector, SelectionKey.OP_READ, reader);
+            heard.add(socket);
         } catch (ClosedChannelException e) {
             throw new TransportException("a socket was closed while the driver opened it", e);
+        }
+    }
+
+    /**
+     * Releases the sockets that the driver has closed. They keep descriptor and port until the selector looks again,
+     * which it never does for a thread that polls.
+     */
+    void releaseClosed() {
+        for (int i = heard.size() - 1; i >= 0; i--) {
+            if (!heard.get(i).isOpen()) {
+                heard.remove(i);
+                try {
+                    selector.selectNow(SocketBell::tellReader);
+                } catch (IOException e) {
+                    throw new TransportException("cannot release a closed socket: " + e, e);
+                }
+                ring(); // the look may have used up a ring that was meant for the next wait
+            }
         }
     }
 
@@ -70,14 +98,20 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         final long untilAskedNs = askAgainNs - System.nanoTime();
         final long waitNs = untilAskedNs > -MILLI_NS ? Math.min(timeoutNs, untilAskedNs) : timeoutNs;
         try {
-            selector.select(SocketBell::lookOnly, Math.max(1, (waitNs + MILLI_NS - 1) / MILLI_NS));
+            selector.select(SocketBell::tellReader, Math.max(1, (waitNs + MILLI_NS - 1) / MILLI_NS));
+            lookHoldsUntilNs = System.nanoTime() + LOOK_HOLDS_NS;
         } catch (IOException e) {
             throw new TransportException("cannot wait for datagrams: " + e, e);
         }
     }
 
-    /** The driver reads the socket. */
-    private static void lookOnly(SelectionKey key) {
+    private static void tellReader(SelectionKey key) {
+        ((SocketReader) key.attachment()).onReadable();
+    }
+
+    /** Whether a wait has ended a moment ago, and so has told each reader of its datagrams. */
+    boolean hasJustLooked(long nowNs) {
+        return nowNs - lookHoldsUntilNs < 0;
     }
 
     @Override
@@ -88,6 +122,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     /** Lets go of the sockets, which keep their ports until then. */
     @Override
     public void close() {
+        heard.clear();
         try {
             selector.close();
         } catch (IOException e) {

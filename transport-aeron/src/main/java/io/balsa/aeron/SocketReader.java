@@ -4,7 +4,12 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/** Reads one socket through its gate. A socket that was found empty rests for the other turns of that batch. */
+import io.balsa.aeron.internal.seal.Gate;
+
+/**
+ * Reads one socket through its gate. A socket that was found empty rests for the other turns of that batch, and in
+ * later batches while the {@link SocketBell} vouches for it.
+ */
 final class SocketReader {
     /** The driver reads one datagram a turn. Dropped ones must neither use that turn up nor prolong it without end. */
     private static final int DROPS_PER_TURN = 64;
@@ -12,16 +17,30 @@ final class SocketReader {
     private final Function<ByteBuffer, InetSocketAddress> socket;
     private final Gate gate;
     private long emptyInBatch = -1;
+    private boolean isDrained;
 
     SocketReader(Function<ByteBuffer, InetSocketAddress> socket, Gate gate) {
         this.socket = socket;
         this.gate = gate;
     }
 
-    /** Returns the source of the next datagram that the gate admits, or null when there is no such datagram now. */
-    InetSocketAddress next(ByteBuffer buffer, long batch) {
+    /** The bell has seen a datagram in this socket. */
+    void onReadable() {
+        isDrained = false;
+    }
+
+    /**
+     * Returns the source of the next datagram that the gate admits, or null when there is no such datagram now.
+     *
+     * @param trustsBell whether the bell has looked at all sockets just now
+     */
+    InetSocketAddress next(ByteBuffer buffer, long batch, boolean trustsBell) {
+        if (trustsBell && isDrained) {
+            return null;
+        }
         for (int i = 0; i < DROPS_PER_TURN && batch != emptyInBatch; i++) {
             final InetSocketAddress source = socket.apply(buffer);
+            isDrained = source == null;
             if (source == null) {
                 emptyInBatch = batch;
             } else if (gate.admit(buffer, source)) {

@@ -85,7 +85,7 @@ final class TermChange {
             registrationId = client.asyncAddExclusivePublication(channel.sparseUri(length), streamId);
         } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !toldOfMemory) {
             toldOfMemory = true;
-            EmbeddedAeron.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
+            flows.threads.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
                 + OwnAddress.text(channel.address()) + " to " + (TermLengths.window(term) >> 10) + " KiB a round trip. "
                 + "Give that process more memory and shared memory (docker: --shm-size), and no fixed Profile");
         }

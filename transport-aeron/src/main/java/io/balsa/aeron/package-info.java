@@ -64,7 +64,7 @@
  * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. With a {@link io.balsa.aeron.ClusterKey}, a gate between
  * each socket and the driver seals whole datagrams, Aeron's own included, so the driver reads only what a holder of the
  * key has sent. A dropped datagram is a lost one to Aeron. Without a key, every host that reaches a port is trusted.
- * The handshake is Balsa's own because the JDK's DTLS takes no pre-shared key.
+ * The gates and their handshake are in {@code io.balsa.aeron.internal.seal}.
  *
  * <p><b>Garbage.</b> The JDK allocates an address for a datagram whose sender differs from the last one, which mostly
  * happens at a leader. A socket for each peer would avoid that, at a system call for each in every turn.

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.Optional;
 
+import io.balsa.aeron.internal.seal.Envelopes;
 import io.balsa.raft.spi.TransportException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,7 +98,7 @@ class BufferPlanTest {
     void aSealedDatagramFitsThePathWithTheHeadersOfIpv6(int pathMtu, int datagram) {
         final BufferPlan plan = BufferPlan.of(Profile.SMALL, PEERS, GENEROUS, true).offHost(pathMtu);
         assertEquals(datagram, plan.appendMtu());
-        assertEquals(datagram - Envelope.OVERHEAD, plan.leavingRoomFor(Envelope.OVERHEAD).snapshotMtu());
+        assertEquals(datagram - Envelopes.OVERHEAD, plan.leavingRoomFor(Envelopes.OVERHEAD).snapshotMtu());
     }
 
     @Test

@@ -22,10 +22,18 @@ class LibraryVersionsTest {
     void olderAndMixedVersionsAreNamed() {
         assertEquals("the class path has org.agrona:agrona 1.23.1, Balsa needs 2.4.1 or newer",
             refusal("1.23.1", "1.51.0", "1.51.0"));
-        assertEquals("the class path has io.aeron:aeron-client 1.9.3, Balsa needs 1.51.0 or newer",
+        assertEquals("the class path has io.aeron:aeron-client 1.9.3, Balsa needs 1.51.0",
             refusal("2.6.0", "1.9.3", "1.51.0"));
         assertEquals("the class path has aeron-client 1.52.0 and aeron-driver 1.51.0, which must be of one version",
             refusal("2.6.0", "1.52.0", "1.51.0"));
+    }
+
+    @Test
+    void aNewerAeronIsRefusedAndThatOfTheBomPasses() {
+        assertEquals("the class path has Aeron 1.52.0, Balsa needs 1.51.0 or a later one before 1.52",
+            refusal("2.6.0", "1.52.0", "1.52.0"));
+        assertEquals("", refusal("2.6.0", "1.51.7", "1.51.7"));
+        LibraryVersions.require();
     }
 
     @Test

@@ -405,4 +405,15 @@ class LifecycleTest {
             client.nanoClock(this).epochClock(this);
         }
     }
+
+    @Test
+    void theLoopIsWokenForAeronsTimersHoweverLongItWouldSleep() {
+        try (AeronTransport idle = AeronTransport.open(config(Loopback.members(1)))) {
+            final long beginNs = System.nanoTime();
+            for (int i = 0; i < 3; i++) { // the first may find the bell rung
+                idle.bell().orElseThrow().await(TimeUnit.SECONDS.toNanos(20));
+            }
+            assertTrue(System.nanoTime() - beginNs < TimeUnit.SECONDS.toNanos(20));
+        }
+    }
 }

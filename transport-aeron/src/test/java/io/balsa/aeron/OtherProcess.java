@@ -22,8 +22,7 @@ final class OtherProcess implements AutoCloseable {
         this.base = base;
         final List<String> command = new ArrayList<>(List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx64m", "-XX:TieredStopAtLevel=1",
-            "-XX:+IgnoreUnrecognizedVMOptions", "--sun-misc-unsafe-memory-access=allow",
-            "--enable-native-access=ALL-UNNAMED", "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED",
+            "@../engine/node/bin/jvm.args",
             "-cp", System.getProperty("java.class.path"), OtherProcess.class.getName(), base.toString()));
         process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         address = Endpoint.parse(process.inputReader(StandardCharsets.UTF_8).readLine());
@@ -32,7 +31,7 @@ final class OtherProcess implements AutoCloseable {
     /** The process itself: says where its link is, and ends when nobody reads that any more. */
     public static void main(String[] args) throws IOException {
         try (RequestLink link = RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, Path.of(args[0]),
-                (request, reply) -> reply.send(request));
+            (request, reply) -> reply.send(request));
              BufferedReader end = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             System.out.println(link.address());
             end.readLine();

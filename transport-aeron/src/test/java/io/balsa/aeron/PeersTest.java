@@ -23,6 +23,7 @@ import io.aeron.logbuffer.LogBufferDescriptor;
 import io.balsa.raft.spi.Transport;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class PeersTest {
 
     /** As systemd does with all that a user has in shared memory, when that user logs out. */
     @Test
+    @Tag("slow")
     void aNewcomerIsHeardAfterTheFoldersWereRemoved() throws IOException {
         try (Group group = start(2)) {
             group.connect();

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.aeron.internal.seal.Envelopes;
+
 /** Passes datagrams between one sender and one port on loopback, and records the sender's. Turned by the test. */
 final class Relay implements AutoCloseable {
     final List<byte[]> recorded = new ArrayList<>();
     private final DatagramChannel socket = DatagramChannel.open();
-    private final ByteBuffer buffer = ByteBuffer.allocate(Envelope.MAX_LENGTH);
+    private final ByteBuffer buffer = ByteBuffer.allocate(Envelopes.MAX_LENGTH);
     private final Endpoint address = Loopback.members(1).get(0);
     private final InetSocketAddress target;
     private InetSocketAddress sender;

@@ -16,6 +16,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.aeron.internal.seal.Envelopes;
+import io.balsa.aeron.internal.seal.Gates;
+import io.balsa.aeron.internal.seal.PortName;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -90,7 +93,7 @@ class SealedPeersTest {
             for (final byte[] datagram : recording) {
                 relay.inject(datagram);
             }
-            final long refused = recording.stream().filter(sent -> GatePair.kind(sent) != Envelope.HELLO).count();
+            final long refused = recording.stream().filter(sent -> !Envelopes.isHello(sent)).count();
             group.turnUntil("all is refused", () -> group.node(1).sealStatus().stale() >= refused);
             assertEquals(1, group.heard[1]);
         }
@@ -107,7 +110,7 @@ class SealedPeersTest {
                 assertEquals(Transport.NOT_CONNECTED, offer(group, 0, 1));
                 return group.node(0).sealStatus().misdirected() > 2;
             });
-            assertTrue(relay.recorded.stream().allMatch(sent -> GatePair.kind(sent) == Envelope.HELLO));
+            assertTrue(relay.recorded.stream().allMatch(Envelopes::isHello));
         }
     }
 
@@ -133,9 +136,12 @@ class SealedPeersTest {
     @Test
     void sealedDatagramsAreNoLongerOnTheNetworkThanUnsealedOnes() {
         final BufferPlan far = BufferPlan.of(Profile.SMALL, 2, new SocketBuffers(1 << 20, 1 << 20), false);
-        assertEquals(far, new Gates(key("none"), PortName.Directory.OF_LINKS).fit(far));
-        assertEquals(far.appendMtu(),
-            new Gates(key("OLD"), PortName.Directory.OF_LINKS).fit(far).appendMtu() + Envelope.OVERHEAD);
+        assertEquals(far, far.leavingRoomFor(overhead("none")));
+        assertEquals(far.appendMtu(), far.leavingRoomFor(overhead("OLD")).appendMtu() + Envelopes.OVERHEAD);
+    }
+
+    private static int overhead(String key) {
+        return new Gates(key(key), PortName.Directory.OF_LINKS, TransportThreads.UNNAMED::warn).overhead();
     }
 
     @Test

@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 
+import io.balsa.aeron.internal.seal.Envelopes;
+
 /** Stands between one sender and one port on loopback, as a NAT on a {@link Bottleneck}. Turned by the test. */
 final class ShapedRelay implements AutoCloseable {
     final Endpoint address = Loopback.members(1).get(0);
@@ -16,7 +18,7 @@ final class ShapedRelay implements AutoCloseable {
     /** Longer datagrams vanish. */
     int longestPassed = Integer.MAX_VALUE;
     int longestSeen;
-    private final ByteBuffer buffer = ByteBuffer.allocate(Envelope.MAX_LENGTH);
+    private final ByteBuffer buffer = ByteBuffer.allocate(Envelopes.MAX_LENGTH);
     private final InetSocketAddress target;
     private final DatagramChannel inside = open(address.port());
     private DatagramChannel outside = open(0);

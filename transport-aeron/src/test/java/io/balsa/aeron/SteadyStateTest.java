@@ -10,6 +10,7 @@ import com.sun.management.ThreadMXBean;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,31 +18,34 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a transport costs once it runs: no garbage per frame, and nothing while idle. */
 class SteadyStateTest {
-    private static final int WARM_UP = 50_000;
-    private static final int ROUND_TRIPS = 100_000;
-    /** Aeron's timers allocate a little now and then; a frame that cost anything would cost 1.6 MB here. */
-    private static final long TIMERS_BYTES = 64 << 10;
+    private static final int ROUND_TRIPS = 1_000;
+    /** Some ten times what the optimising compiler needs on a busy machine. */
+    private static final int MOST_SPANS = 2_000;
 
     @TempDir
     private Path directory;
 
     @ParameterizedTest(name = "between hosts: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void aRoundTripAllocatesNothing(boolean betweenHosts) {
         try (Group group = Group.start(2, directory, config -> config.withProfile(Profile.SMALL),
             betweenHosts ? new BetweenHosts() : EmbeddedAeron.Tuning.NONE)) {
             group.connect();
             final PingPong game = new PingPong(group.node(0), group.node(1));
-            game.play(WARM_UP);
             final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-            final long thread = Thread.currentThread().threadId();
-            threads.getThreadAllocatedBytes(thread);
-
-            final long before = threads.getThreadAllocatedBytes(thread);
-            game.play(ROUND_TRIPS);
-            final long allocated = threads.getThreadAllocatedBytes(thread) - before;
-            assertTrue(allocated < TIMERS_BYTES, allocated + " bytes for " + ROUND_TRIPS + " round trips");
-            assertEquals(WARM_UP + ROUND_TRIPS, game.roundTrips);
+            // A frame's garbage shows in every span, so one clean span rules it out. Aeron's timers show in some, and
+            // the iterators of its pollers in all until the optimising compiler has removed them.
+            long least = Long.MAX_VALUE;
+            int spans = 0;
+            while (least > 0 && spans < MOST_SPANS) {
+                final long before = threads.getCurrentThreadAllocatedBytes();
+                game.play(ROUND_TRIPS);
+                least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+                spans++;
+            }
+            assertEquals(0, least, "least bytes for " + ROUND_TRIPS + " round trips");
+            assertEquals(spans * ROUND_TRIPS, game.roundTrips);
         }
     }
 

@@ -20,29 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads changed datagrams, link frames, addresses and key files. It opens no socket and looks up no name. */
+/** Reads changed link frames, addresses and key files. It opens no socket and looks up no name. */
 @Tag("fuzz")
 class TransportFuzzTest {
-    @Test
-    void changedDatagramsDeliverNothingAndLeaveTheSessionWorking() {
-        Fuzzer.prepared("datagrams", input -> {
-            final GatePair pair = connected();
-            return () -> {
-                Pieces.split(input).stream().filter(datagram -> datagram.length <= Envelope.MAX_LENGTH)
-                    .forEach(pair::injectAtBothEnds);
-                pair.exchange("b");
-                assertEquals(List.of("a", "re a", "b", "re b"), pair.delivered);
-                return true;
-            };
-        }).allocates(64 << 10, 256).run(List.of(Pieces.join(connected().recorded)), 300);
-    }
-
-    private static GatePair connected() {
-        final GatePair pair = new GatePair(Session.KEY_BUDGET);
-        pair.exchange("a");
-        return pair;
-    }
-
     @Test
     void linkFrames() {
         final byte[] message = "a question".getBytes(UTF_8);

@@ -13,6 +13,7 @@ import io.aeron.Image;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.client.AeronArchive;
+import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.codecs.CloseReason;
@@ -48,6 +49,8 @@ final class AeronClusterNode implements Closeable {
     /** Holds commands of up to 1 MiB. A driver stalls while it allocates the default terms of up to 64 MiB. */
     private static final int TERM_BYTES = 8 << 20;
     private static final int LOG_SEGMENT_BYTES = 64 << 20;
+    /** Each snapshot gets new terms, and the cluster waits while they are allocated. */
+    private static final String SNAPSHOT_CHANNEL = "aeron:ipc?alias=snapshot|term-length=64k";
 
     private final ClusteredMediaDriver driver;
     private final ClusteredServiceContainer container;
@@ -80,6 +83,7 @@ final class AeronClusterNode implements Closeable {
             .appointedLeaderId(layout == Layout.JVM ? APPOINTED : Aeron.NULL_VALUE)
             .clusterDir(home.resolve("cluster").toFile())
             .ingressChannel("aeron:udp?term-length=64k")
+            .snapshotChannel(SNAPSHOT_CHANNEL)
             .isIpcIngressAllowed(true)
             .logChannel("aeron:udp?term-length=" + TERM_BYTES)
             .replicationChannel("aeron:udp?endpoint=127.0.0.1:0")
@@ -97,8 +101,12 @@ final class AeronClusterNode implements Closeable {
             .aeronDirectoryName(aeronDirectory)
             .archiveContext(ownArchive.clone())
             .clusterDir(home.resolve("cluster").toFile())
+            .snapshotChannel(SNAPSHOT_CHANNEL)
             .clusteredService(new Service())
             .idleStrategySupplier(AeronClusterNode::idle));
+        // Only the leader's toggle takes the request, and all members follow it at one place in the log.
+        SnapshotRequests.follow(id, setting,
+            () -> ClusterControl.ToggleState.SNAPSHOT.toggle(consensus.controlToggleCounter()));
     }
 
     /** Describes the media driver of a node or of the client. */
@@ -184,6 +192,13 @@ final class AeronClusterNode implements Closeable {
 
         @Override
         public void onTakeSnapshot(ExclusivePublication snapshot) {
+            final UnsafeBuffer state = new UnsafeBuffer(map.toBytes());
+            final IdleStrategy idle = cluster.idleStrategy();
+            for (int at = 0; at < state.capacity(); at += snapshot.maxPayloadLength()) {
+                while (snapshot.offer(state, at, Math.min(snapshot.maxPayloadLength(), state.capacity() - at)) < 0) {
+                    idle.idle();
+                }
+            }
         }
 
         @Override

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
@@ -34,18 +36,27 @@ final class BalsaMember implements Member {
         for (int slot = 0; slot < calls.length; slot++) {
             calls[slot] = new Call(slot, answers);
         }
+        // Like most peers here, it takes a snapshot only when it is asked to.
+        node = described(id, setting, sealed, log, raft -> raft.snapshotEveryBytes(0))
+            .start(new Replica(new SmallMap()));
+    }
+
+    /** Returns the settings of a member, ready to be started. */
+    static BalsaNode described(int id, Setting setting, boolean sealed, MmapConfig log,
+                               Consumer<RaftConfig.Builder> change) {
         final Map<Integer, String> members = new TreeMap<>();
         for (int member = 0; member < Subject.NODES; member++) {
             members.put(member, Ports.address(member, 0));
         }
-        node = BalsaNode.of(id, members, setting.home(id)).clusterId(CLUSTER).bootstrap(true).log(log)
+        return BalsaNode.of(id, members, setting.home(id)).clusterId(CLUSTER).bootstrap(true).log(log)
             .durability(setting.forced() ? Durability.FORCED : Durability.MEMORY_QUORUM)
             .raft(raft -> {
+                change.accept(raft);
                 if (setting.shortTimeouts()) {
                     raft.electionTimeout(Duration.ofMillis(150)).heartbeatInterval(Duration.ofMillis(50));
                 }
                 if (setting.snapshots()) {
-                    raft.snapshotEveryBytes(0).keepLogBytes(0);
+                    raft.keepLogBytes(0);
                 }
             })
             .network(network -> {
@@ -53,8 +64,7 @@ final class BalsaMember implements Member {
                 if (sealed) {
                     network.clusterKey(ClusterKey.parse(KEY_OF_ZEROS));
                 }
-            })
-            .start(new Replica(new SmallMap(), setting.snapshots()));
+            });
     }
 
     @Override
@@ -96,6 +106,11 @@ final class BalsaMember implements Member {
     }
 
     @Override
+    public void snapshot() {
+        node.takeSnapshot().join();
+    }
+
+    @Override
     public void compact() throws InterruptedException {
         final long index = node.takeSnapshot().join();
         Await.first(List.of(node), any -> node.status().snapshots().firstIndex() >= index, "the log to be dropped");
@@ -110,7 +125,7 @@ final class BalsaMember implements Member {
         node.close();
     }
 
-    private record Replica(SmallMap map, boolean snapshots) implements StateMachine<Long> {
+    private record Replica(SmallMap map) implements StateMachine<Long> {
         @Override
         public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
             return map.put(command, offset, length);
@@ -118,7 +133,7 @@ final class BalsaMember implements Member {
 
         @Override
         public Optional<View> freeze() {
-            return snapshots ? Optional.of(map.copy()::writeTo) : Optional.empty();
+            return Optional.of(map.copy()::writeTo);
         }
 
         @Override

@@ -21,11 +21,11 @@ final class Caller implements Answers {
 
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
     private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final long WAKE_EARLY_NS = TimeUnit.MICROSECONDS.toNanos(120);
     private static final long TRY_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LOOK_AGAIN_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long LATE_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final Subject subject;
     private final Slot[] slots = new Slot[MOST_OUTSTANDING];
@@ -34,6 +34,8 @@ final class Caller implements Answers {
     private final IdleStrategy polling;
     private final Histogram latencies = new Histogram(LONGEST_NS, 3);
     private final Thread thread = Thread.currentThread();
+    /** Null outside an open loop. */
+    private Timeline timeline;
     private int freeCount;
     private int outstanding;
     private int nextCommand;
@@ -54,6 +56,7 @@ final class Caller implements Answers {
     private static final class Slot {
         private final int number;
         private boolean underWay;
+        private int operation;
         private long startNs;
         private long endNs;
 
@@ -119,22 +122,32 @@ final class Caller implements Answers {
     }
 
     /**
-     * Hands over {@code perSecond} operations a second, evenly, whether or not earlier ones were answered; an operation
+     * Hands over the operations that a timeline plans, whether or not earlier ones were answered; an operation
      * that comes late because the caller was held up counts from when it should have been.
+     * The caller gives up on a subject that is still behind two seconds after the end: the operations that were never
+     * sent count as answered when the last of the others was.
+     *
+     * @return how many were never sent
      */
-    Histogram openLoop(Operation operation, int perSecond, long ns) throws Exception {
-        final long startNs = begin(MOST_OUTSTANDING, ns);
-        final double gapNs = 1e9 / perSecond;
-        long intendedNs = startNs;
-        for (long i = 1; intendedNs - untilNs < 0; i++) {
-            awaitTime(intendedNs);
-            final Slot slot = freeSlot(MOST_OUTSTANDING);
-            slot.startNs = intendedNs;
+    int openLoop(Operation operation, Timeline planned) throws Exception {
+        begin(MOST_OUTSTANDING, 0);
+        timeline = planned;
+        final long giveUpNs = planned.span().toNs() + CATCH_UP_NS;
+        int sent = 0;
+        for (; sent < planned.count() && System.nanoTime() - giveUpNs < 0; sent++) {
+            awaitTime(planned.dueNs(sent));
+            final Slot slot = freeSlot(1);
+            slot.operation = sent;
+            slot.startNs = planned.dueNs(sent);
             hand(operation, slot);
-            intendedNs = startNs + (long) (i * gapNs);
+            subject.poll(); // also while the caller is behind, and never waits
         }
         drain();
-        return latencies;
+        final long endNs = System.nanoTime();
+        for (int unsent = sent; unsent < planned.count(); unsent++) {
+            planned.answered(unsent, endNs);
+        }
+        return planned.count() - sent;
     }
 
     /**
@@ -191,6 +204,7 @@ final class Caller implements Answers {
             free[freeCount] = slots[freeCount];
         }
         outstanding = 0;
+        timeline = null;
         latencies.reset();
         final long now = System.nanoTime();
         untilNs = now + ns;
@@ -214,16 +228,15 @@ final class Caller implements Answers {
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // likewise
+    /** Sleeps, although it then wakes a little late: spinning would take one of few cores from the subject. */
     private void awaitTime(long dueNs) {
         polling.reset();
         for (long left = dueNs - System.nanoTime(); left > 0; left = dueNs - System.nanoTime()) {
-            if (collect() + subject.poll() == 0) {
-                if (left > WAKE_EARLY_NS) {
-                    LockSupport.parkNanos(left - WAKE_EARLY_NS);
-                } else {
-                    Thread.yield();
-                }
+            final int work = subject.poll() + collect();
+            if (subject.isPolled() && outstanding > 0) {
+                polling.idle(work);
+            } else {
+                LockSupport.parkNanos(left);
             }
         }
     }
@@ -280,6 +293,9 @@ final class Caller implements Answers {
             }
             slot.underWay = false;
             latencies.recordValue(Math.min(slot.endNs - slot.startNs, LONGEST_NS));
+            if (timeline != null) {
+                timeline.answered(slot.operation, slot.endNs);
+            }
             free[freeCount++] = slot;
             collected++;
         }

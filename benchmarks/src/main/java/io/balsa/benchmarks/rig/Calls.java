@@ -21,16 +21,18 @@ final class Calls {
         }
         final boolean read = kind == Cell.Kind.READ;
         if (layout == Layout.SOCKETS && system != Contender.ETCD) {
-            return read ? "GET" : "SET";
+            return read ? "GET" : system == Contender.COUNTER ? "INCR" : system == Contender.SCRIPT ? "EVAL" : "SET";
         }
         final String call = switch (system) {
             case BALSA, SEALED, CALLS -> read ? "RaftNode.offerRead" : "RaftNode.offer";
+            case TYPED -> "TypedNode.submit on virtual threads";
             case JGROUPS -> read ? "RaftHandle.getAsync" : "RaftHandle.setAsync";
             case AERON -> "AeronCluster.offer and pollEgress";
             case SOFAJRAFT -> read ? "Node.readIndex" : "Node.apply";
             case RATIS -> "submitClientRequestAsync of the group's division";
             case ETCD -> read ? "Range over gRPC" : "Put over gRPC";
-            case REDIS, FILES, UDP, TCP -> throw new IllegalArgumentException(system + " has no call in " + layout);
+            case REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
+                throw new IllegalArgumentException(system + " has no call in " + layout);
         };
         return system.hasMembers() && layout != Layout.JVM ? call + " behind the rig's TCP gate" : call;
     }

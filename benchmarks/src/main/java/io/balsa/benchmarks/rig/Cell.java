@@ -15,7 +15,7 @@ record Cell(Map<String, String> values) {
     static final String PREFIX = "CELL ";
 
     /** What kind of figure it is. */
-    enum Kind { WRITE, READ, PING, RATE, START, FAILOVER, IDLE }
+    enum Kind { WRITE, READ, PING, RATE, STALL, START, FAILOVER, IDLE }
 
     /** Which system was measured, and in what circumstances. */
     static Map<String, String> circumstances(Contender contender, Plan plan, Kind kind, int bytes, int load) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /** Lines over logarithmic axes, as SVG. */
 final class Chart {
@@ -20,6 +21,7 @@ final class Chart {
 
     private final String yTitle;
     private final String xTitle;
+    private final IntFunction<String> xLabels;
     private final Map<String, List<Point>> lines = new LinkedHashMap<>();
     private final Map<String, Double> levels = new LinkedHashMap<>();
 
@@ -41,8 +43,24 @@ final class Chart {
     }
 
     Chart(String yTitle, String xTitle) {
+        this(yTitle, xTitle, Chart::number);
+    }
+
+    private Chart(String yTitle, String xTitle, IntFunction<String> xLabels) {
         this.yTitle = yTitle;
         this.xTitle = xTitle;
+        this.xLabels = xLabels;
+    }
+
+    /** Returns a chart on which each further nine of a percentile takes the same width. */
+    static Chart ofPercentiles(String yTitle) {
+        return new Chart(yTitle, "percentile",
+            nines -> String.format(Locale.ROOT, "%." + Math.max(0, nines - 2) + "f", 100 - Math.pow(10, 2 - nines)));
+    }
+
+    /** Adds to a line of a chart {@link #ofPercentiles}. */
+    void percentile(String name, double percentile, double y) {
+        point(name, (double) Math.round(100 / (100 - percentile)), y);
     }
 
     /** Adds to the line {@code name}; both numbers are positive. */
@@ -95,7 +113,7 @@ final class Chart {
         for (int power = (int) x.low(); power <= (int) x.high(); power++) {
             final double at = across(x, Math.pow(10, power));
             stroke(svg, at, TOP, at, TOP + PLOT_HEIGHT, "#dddddd");
-            text(svg, at, TOP + PLOT_HEIGHT + 18, "middle", number(power));
+            text(svg, at, TOP + PLOT_HEIGHT + 18, "middle", xLabels.apply(power));
         }
         for (int power = (int) y.low(); power <= (int) y.high(); power++) {
             final double at = up(y, Math.pow(10, power));

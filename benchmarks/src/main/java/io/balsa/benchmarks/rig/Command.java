@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -14,6 +15,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 record Command(byte[] bytes, UnsafeBuffer buffer) {
     /** How many keys are written. */
     static final int KEYS = 1024;
+
+    long key() {
+        return buffer.getLong(0, ByteOrder.BIG_ENDIAN);
+    }
 
     /** One command of {@code length} bytes for each key. */
     static Command[] all(int length) {

@@ -13,16 +13,22 @@ import io.balsa.mmap.MmapConfig;
 enum Contender {
     /** Bytes written and forced on three files at once. */
     FILES("floor: three files", "write and fdatasync by three threads on three files at once, allocated before"),
+    /** The same, forced as Balsa's default writer does. */
+    MAPPED("floor: three mappings", "stores into a mapping and msync by three threads on three files at once"),
     /** A datagram there and back. */
     UDP("floor: UDP", "one datagram on loopback there and back, one thread that spins"),
     /** One stream between two hosts. */
     TCP("one TCP stream", "from host to host, without a disk; its small write is the round trip; hosts only"),
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
+    TYPED("Balsa, typed submit", "as Balsa, with records as commands and each exactly once, as in the README"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
+    FOLLOWER("Balsa, at a follower", "as Balsa, with all connections to one follower; sockets only"),
+    COUNTER("Balsa, INCR", "as Balsa, with INCR of one key for each write; sockets only"),
+    SCRIPT("Balsa, a script", "as Balsa, with a script that increments one key for each write; sockets only"),
     JGROUPS("jgroups-raft 1.1.4", "TCP with tcp_nodelay, no bundler and no thread pool except for failover, credits "
-        + "of 10 MB; file log, log_use_fsync as said, a cache of 16,384 entries, no snapshots; without writes its "
-        + "reads wait for no follower, so they never count as best"),
+        + "of 10 MB; file log, log_use_fsync as said, a cache of 16,384 entries, snapshots on request; without writes "
+        + "its reads wait for no follower, so they never count as best"),
     AERON("Aeron Cluster 1.51.0", "archive and consensus module at file sync level 1 (memory: 0), SHARED threading, "
         + "idle threads sleep, MTU 8 KiB, window 2 MiB or rmem_max, ingress and egress by IPC in one JVM and by UDP "
         + "between processes"),
@@ -52,15 +58,20 @@ enum Contender {
     }
 
     boolean isFloor() {
-        return this == FILES || this == UDP || this == TCP;
+        return this == FILES || this == MAPPED || this == UDP || this == TCP;
     }
 
     boolean isBalsa() {
-        return this == BALSA || this == SEALED || this == CALLS;
+        return this == BALSA || this == TYPED || this == SEALED || this == CALLS;
+    }
+
+    /** Tells whether it is Balsa's store under another load than SET at the leader. */
+    boolean isOtherLoad() {
+        return this == FOLLOWER || this == COUNTER || this == SCRIPT;
     }
 
     boolean isPeer() {
-        return !isFloor() && !isBalsa();
+        return !isFloor() && !isBalsa() && !isOtherLoad();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
@@ -69,7 +80,7 @@ enum Contender {
     }
 
     boolean hasReads() {
-        return !isFloor() && this != AERON;
+        return !isFloor() && this != TYPED && this != AERON;
     }
 
     /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
@@ -104,13 +115,13 @@ enum Contender {
     /** Whether there is something to measure: floors have one layout, and not all can leave the disk out. */
     boolean can(Layout layout, boolean forced) {
         return switch (this) {
-            case FILES, UDP -> layout == Layout.JVM;
+            case FILES, MAPPED, UDP -> layout == Layout.JVM;
             case TCP -> layout == Layout.HOSTS;
             case ETCD -> layout != Layout.JVM && forced;
-            case REDIS -> layout == Layout.SOCKETS && forced;
+            case REDIS, FOLLOWER, COUNTER, SCRIPT -> layout == Layout.SOCKETS && forced;
             case BALSA -> layout != Layout.SOCKETS || forced;
             case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
-            case JGROUPS, AERON, RATIS -> layout == Layout.JVM || layout == Layout.PROCESSES;
+            case TYPED, JGROUPS, AERON, RATIS -> layout == Layout.JVM || layout == Layout.PROCESSES;
         };
     }
 
@@ -129,7 +140,10 @@ enum Contender {
     Subject subject(Layout layout, Setting setting) {
         if (layout == Layout.SOCKETS) {
             return switch (this) {
-                case BALSA -> Programs.balsa(setting);
+                case BALSA -> Programs.balsa(setting, RespSubject.Writes.SET);
+                case FOLLOWER -> Programs.balsa(setting, RespSubject.Writes.SET_AT_FOLLOWER);
+                case COUNTER -> Programs.balsa(setting, RespSubject.Writes.INCR);
+                case SCRIPT -> Programs.balsa(setting, RespSubject.Writes.SCRIPT);
                 case REDIS -> Programs.redis(setting);
                 case ETCD -> new EtcdSubject(processes(setting), true);
                 default -> throw new IllegalArgumentException(this + " has no server of its own");
@@ -149,11 +163,12 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
+            case BALSA, TYPED, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
             case ETCD -> new EtcdSubject(nodes, false);
-            case REDIS -> throw new IllegalArgumentException(this + " is measured at its socket");
-            case FILES, UDP, TCP -> throw new IllegalArgumentException(this + " is a floor, not a system");
+            case REDIS, FOLLOWER, COUNTER, SCRIPT ->
+                throw new IllegalArgumentException(this + " is measured at its socket");
+            case FILES, MAPPED, UDP, TCP -> throw new IllegalArgumentException(this + " is a floor, not a system");
         };
     }
 
@@ -166,12 +181,13 @@ enum Contender {
     Member member(int id, Setting setting, Answers answers) throws Exception {
         return switch (this) {
             case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED, MmapConfig.defaults());
+            case TYPED -> new TypedMember(id, setting, answers);
             case CALLS ->
                 new BalsaMember(id, setting, answers, false, MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS));
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
             case RATIS -> new RatisMember(id, setting, answers);
-            case AERON, ETCD, REDIS, FILES, UDP, TCP ->
+            case AERON, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " has its own client");
         };
     }
@@ -180,7 +196,8 @@ enum Contender {
     Closeable node(int id, Setting setting, Layout layout) {
         return switch (this) {
             case AERON -> new AeronClusterNode(id, setting, layout);
-            case BALSA, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FILES, UDP, TCP ->
+            case BALSA, TYPED, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES,
+                MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

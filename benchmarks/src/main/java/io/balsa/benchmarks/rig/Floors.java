@@ -1,13 +1,12 @@
 package io.balsa.benchmarks.rig;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -15,62 +14,94 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
 
 /** What the disk and the wire take by themselves: nothing that is durable on a majority can be quicker. */
 final class Floors {
     private static final int FILE_BYTES = 64 << 20;
-    private static final int PAGE = 4096;
     private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
 
     private Floors() {
     }
 
-    /** {@code length} bytes and {@code force(false)}, by three threads on a file each: three nodes on one disk. */
-    static Histogram files(Path dir, int length, long warmNs, long measureNs)
+    /** Appends and forces {@code length} bytes, by three threads on a file each: three nodes on one disk. */
+    static Histogram files(Path dir, boolean mapped, int length, long warmNs, long measureNs)
         throws IOException, InterruptedException, ExecutionException {
-        final List<FileChannel> files = new ArrayList<>();
-        for (int id = 0; id < Subject.NODES; id++) {
-            files.add(zeroed(dir.resolve("floor" + id)));
-        }
         final Histogram all = new Histogram(LONGEST_NS, 3);
-        try (ExecutorService threads = Executors.newFixedThreadPool(Subject.NODES)) {
-            final List<Future<Histogram>> each = new ArrayList<>();
-            for (FileChannel file : files) {
-                each.add(threads.submit(() -> appends(file, length, warmNs, measureNs)));
-            }
-            for (Future<Histogram> one : each) {
-                all.add(one.get());
-            }
-        }
-        for (FileChannel file : files) {
-            file.close();
+        try (Disks files = new Disks(dir, mapped)) {
+            files.onEach(file -> appends(file, length, warmNs, measureNs)).forEach(all::add);
         }
         return all;
     }
 
-    /** Written page by page: the page cache then holds it in small pieces, and a force writes only what was touched. */
-    private static FileChannel zeroed(Path path) throws IOException {
-        final FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        final ByteBuffer page = ByteBuffer.allocateDirect(PAGE);
-        for (long at = 0; at < FILE_BYTES; at += PAGE) {
-            file.write(page.clear(), at);
+    /** Gives each of the three nodes a file. */
+    static final class Disks implements Closeable {
+        private final List<FloorFile> files = new ArrayList<>();
+
+        private interface Work<T> {
+            T on(FloorFile file) throws IOException;
         }
-        file.force(true);
-        return file;
+
+        Disks(Path dir, boolean mapped) throws IOException {
+            for (int id = 0; id < Subject.NODES; id++) {
+                files.add(new FloorFile(dir.resolve("floor" + id), FILE_BYTES, mapped));
+            }
+        }
+
+        /** Runs an open loop in which an operation is done when two of the three files have it. */
+        Timeline atRate(int length, int perSecond, long ns) throws InterruptedException, ExecutionException {
+            final long startNs = System.nanoTime() + Timeline.LEAD_NS;
+            return Timeline.ofMajority(onEach(file -> batches(file, length, new Timeline(startNs, perSecond, ns))));
+        }
+
+        private <T> List<T> onEach(Work<T> work) throws InterruptedException, ExecutionException {
+            final List<T> results = new ArrayList<>();
+            try (ExecutorService threads = Executors.newFixedThreadPool(files.size())) {
+                for (Future<T> one : files.stream().map(file -> threads.submit(() -> work.on(file))).toList()) {
+                    results.add(one.get());
+                }
+            }
+            return results;
+        }
+
+        @Override
+        public void close() {
+            CloseHelper.closeAll(files);
+        }
     }
 
-    private static Histogram appends(FileChannel file, int length, long warmNs, long measureNs) throws IOException {
+    /** Forces all operations that are due as one batch, and adds a round trip, again and again. */
+    private static Timeline batches(FloorFile file, int length, Timeline timeline) throws IOException {
+        try (Wire wire = new Wire(length)) {
+            for (int done = 0; done < timeline.count();) {
+                final long now = System.nanoTime();
+                int due = done;
+                while (due < timeline.count() && timeline.dueNs(due) - now <= 0 && due - done < FILE_BYTES / length) {
+                    due++;
+                }
+                if (due == done) {
+                    LockSupport.parkNanos(timeline.dueNs(done) - now);
+                    continue;
+                }
+                file.append((due - done) * length);
+                wire.roundTrip();
+                for (final long endNs = System.nanoTime(); done < due; done++) {
+                    timeline.answered(done, endNs);
+                }
+            }
+        }
+        return timeline;
+    }
+
+    private static Histogram appends(FloorFile file, int length, long warmNs, long measureNs) throws IOException {
         final Histogram latencies = new Histogram(LONGEST_NS, 3);
-        final ByteBuffer data = ByteBuffer.allocateDirect(length);
         final long fromNs = System.nanoTime() + warmNs;
         final long toNs = fromNs + measureNs;
-        long position = 0;
         for (long now = System.nanoTime(); now - toNs < 0;) {
-            file.write(data.clear(), position);
-            file.force(false);
-            position = (position + length) % (FILE_BYTES - length);
+            file.append(length);
             final long end = System.nanoTime();
             if (end - fromNs >= 0) {
                 latencies.recordValue(end - now);
@@ -83,15 +114,11 @@ final class Floors {
     /** {@code length} bytes there and back between two sockets that one spinning thread serves. */
     static Histogram udp(int length, long warmNs, long measureNs) throws IOException {
         final Histogram latencies = new Histogram(LONGEST_NS, 3);
-        try (DatagramChannel here = bound(); DatagramChannel there = bound()) {
-            here.connect(there.getLocalAddress());
-            there.connect(here.getLocalAddress());
-            final ByteBuffer data = ByteBuffer.allocateDirect(length);
+        try (Wire wire = new Wire(length)) {
             final long fromNs = System.nanoTime() + warmNs;
             final long toNs = fromNs + measureNs;
             for (long now = System.nanoTime(); now - toNs < 0;) {
-                carry(here, there, data);
-                carry(there, here, data);
+                wire.roundTrip();
                 final long end = System.nanoTime();
                 if (end - fromNs >= 0) {
                     latencies.recordValue(end - now);
@@ -100,6 +127,29 @@ final class Floors {
             }
         }
         return latencies;
+    }
+
+    /** Joins two sockets on loopback. */
+    private static final class Wire implements Closeable {
+        private final DatagramChannel here = bound();
+        private final DatagramChannel there = bound();
+        private final ByteBuffer data;
+
+        Wire(int length) throws IOException {
+            here.connect(there.getLocalAddress());
+            there.connect(here.getLocalAddress());
+            data = ByteBuffer.allocateDirect(length);
+        }
+
+        void roundTrip() throws IOException {
+            carry(here, there, data);
+            carry(there, here, data);
+        }
+
+        @Override
+        public void close() {
+            CloseHelper.closeAll(here, there);
+        }
     }
 
     private static DatagramChannel bound() throws IOException {

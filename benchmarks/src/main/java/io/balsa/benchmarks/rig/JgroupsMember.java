@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -13,7 +14,7 @@ import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 
 /**
- * A node of jgroups-raft over TCP with its file log. The log is not cut by snapshots while it is measured.
+ * A node of jgroups-raft over TCP with its file log. It takes a snapshot only when it is asked to.
  * The transport follows JGroups's tcp-low-latency.xml, the credits its tcp.xml, and the rest the project's own
  * raft.xml. The log's cache holds all entries under way, so that applying them reads no file.
  */
@@ -95,11 +96,15 @@ final class JgroupsMember implements Member {
     }
 
     @Override
+    public void snapshot() throws Exception {
+        handle.snapshot();
+    }
+
+    @Override
     public void close() {
         handle.channel().close();
     }
 
-    /** Snapshots are never asked for here. */
     private static final class Replica implements StateMachine {
         private final SmallMap map = new SmallMap();
 
@@ -110,13 +115,17 @@ final class JgroupsMember implements Member {
         }
 
         @Override
-        public void readContentFrom(DataInput in) {
-            throw new UnsupportedOperationException("no snapshot was ever written");
+        public void readContentFrom(DataInput in) throws IOException {
+            final byte[] state = new byte[in.readInt()];
+            in.readFully(state);
+            map.readFrom(new ByteArrayInputStream(state));
         }
 
         @Override
-        public void writeContentTo(DataOutput out) {
-            throw new UnsupportedOperationException("the log is longer than " + NEVER_CUT + " bytes");
+        public void writeContentTo(DataOutput out) throws IOException {
+            final byte[] state = map.toBytes();
+            out.writeInt(state.length);
+            out.write(state);
         }
     }
 }

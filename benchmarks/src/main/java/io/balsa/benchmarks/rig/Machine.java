@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 import com.sun.management.OperatingSystemMXBean;
 
@@ -20,17 +21,31 @@ import com.sun.management.OperatingSystemMXBean;
  */
 record Machine(long atNs, long busyNs, long stealNs, long ownNs, long flushes, double loadAverage) {
     private static final long TICK_NS = 10_000_000;
+    private static final int STEAL_COLUMN = 8;
     private static final int FLUSHES_COLUMN = 18;
 
     static Machine now() {
         final OperatingSystemMXBean system =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        try (var lines = Files.lines(Path.of("/proc/stat"))) {
-            // cpu user nice system idle iowait irq softirq steal
-            final String[] ticks = lines.findFirst().orElseThrow().split(" +");
-            final long busy = tick(ticks, 1) + tick(ticks, 2) + tick(ticks, 3) + tick(ticks, 6) + tick(ticks, 7);
-            return new Machine(System.nanoTime(), busy * TICK_NS, tick(ticks, 8) * TICK_NS,
+        final String[] ticks = ticks();
+        final long busy = tick(ticks, 1) + tick(ticks, 2) + tick(ticks, 3) + tick(ticks, 6) + tick(ticks, 7);
+        try {
+            return new Machine(System.nanoTime(), busy * TICK_NS, tick(ticks, STEAL_COLUMN) * TICK_NS,
                 system.getProcessCpuTime(), diskFlushes(), system.getSystemLoadAverage());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns {@link #stealNs} alone, which costs less. */
+    static long stolenNs() {
+        return tick(ticks(), STEAL_COLUMN) * TICK_NS;
+    }
+
+    /** Returns the columns cpu, user, nice, system, idle, iowait, irq, softirq and steal. */
+    private static String[] ticks() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/stat"))) {
+            return lines.findFirst().orElseThrow().split(" +");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -41,7 +56,7 @@ record Machine(long atNs, long busyNs, long stealNs, long ownNs, long flushes, d
     }
 
     private static long diskFlushes() throws IOException {
-        try (var lines = Files.lines(Path.of("/proc/diskstats"))) {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/diskstats"))) {
             return lines.map(line -> line.trim().split(" +"))
                 .filter(columns -> columns.length > FLUSHES_COLUMN && Files.exists(Path.of("/sys/block", columns[2])))
                 .mapToLong(columns -> Long.parseLong(columns[FLUSHES_COLUMN])).sum();

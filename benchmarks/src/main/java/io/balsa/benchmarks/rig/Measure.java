@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.rig;
 
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -27,6 +28,8 @@ final class Measure {
     private static final int RECOVERY_SECONDS = 5;
     private static final int IDLE_SECONDS = 8;
     private static final int WARM_WIDTH = 64;
+    /** A further size runs mostly the code that the first has warmed. */
+    private static final int LATER_WARM_UPS_SHORTER = 3;
 
     private final Contender contender;
     private final Plan plan;
@@ -67,13 +70,25 @@ final class Measure {
     }
 
     private void floors() throws Exception {
-        for (int bytes : plan.sizes()) {
+        for (int figure = 0; figure < plan.rounds() * plan.sizes().size(); figure++) {
+            final int bytes = plan.sizes().get(figure % plan.sizes().size());
             final long warmNs = plan.warmNs() / 2;
             final Machine before = Machine.now();
             final Histogram latencies = contender == Contender.UDP ? Floors.udp(bytes, warmNs, plan.measureNs())
-                : Floors.files(setting.dir(), bytes, warmNs, plan.measureNs());
+                : Floors.files(setting.dir(), contender == Contender.MAPPED, bytes, warmNs, plan.measureNs());
             print(Cell.of(Cell.circumstances(contender, plan, Cell.Kind.WRITE, bytes, 1), latencies, before,
                 Machine.now(), 0));
+        }
+        if (contender != Contender.UDP && plan.forced() && !plan.rates().isEmpty()) {
+            try (Floors.Disks disks = new Floors.Disks(setting.dir(), contender == Contender.MAPPED)) {
+                for (int rate : plan.rates()) {
+                    System.out.println(Watch.REQUEST);
+                    disks.atRate(plan.sizes().getFirst(), rate, plan.rateSettleNs());
+                    final Machine before = Machine.now();
+                    final Timeline timeline = disks.atRate(plan.sizes().getFirst(), rate, plan.rateNs());
+                    print(openLoopCell(rate, timeline, 0, before, 0));
+                }
+            }
         }
     }
 
@@ -81,18 +96,8 @@ final class Measure {
         final Subject subject = contender.subject(plan.layout(), setting);
         final Caller caller = new Caller(subject);
         start(subject, caller);
-        final List<Caller.Operation> writes =
-            plan.sizes().stream().map(bytes -> caller.writes(Command.all(bytes))).toList();
-        warmUp(caller, writes);
-        for (int size = 0; size < writes.size(); size++) {
-            final int bytes = plan.sizes().get(size);
-            final Caller.Operation write = writes.get(size);
-            for (int width : plan.outstanding()) {
-                measure(subject, Cell.Kind.WRITE, bytes, width, ns -> caller.closedLoop(write, width, ns));
-            }
-            for (int rate : plan.rates()) {
-                measure(subject, Cell.Kind.RATE, bytes, rate, ns -> caller.openLoop(write, rate, ns));
-            }
+        for (int bytes : plan.sizes()) {
+            writes(subject, caller, bytes);
         }
         final boolean sockets = plan.layout() == Layout.SOCKETS;
         if ((plan.reads() || sockets) && contender.hasReads()) {
@@ -107,24 +112,69 @@ final class Measure {
         closeWithin(subject, 5);
     }
 
+    private void writes(Subject subject, Caller caller, int bytes) throws Exception {
+        final Command[] commands = Command.all(bytes);
+        final Caller.Operation write = caller.writes(commands);
+        final IntFunction<Load> closed = width -> subject.blockingWrite()
+            .<Load>map(blocking -> new BlockingCallers(blocking, List.of(commands), width))
+            .orElse(ns -> caller.closedLoop(write, width, ns));
+        final boolean first = bytes == plan.sizes().getFirst();
+        warmUp(closed, first ? 1 : LATER_WARM_UPS_SHORTER);
+        closedLoops(subject, Cell.Kind.WRITE, bytes, closed);
+        if (first) {
+            openLoops(subject, caller, write);
+        }
+    }
+
+    private void openLoops(Subject subject, Caller caller, Caller.Operation write) throws Exception {
+        for (int rate : plan.rates()) {
+            System.out.println(Watch.REQUEST);
+            System.gc(); // moves what the start left behind out of the young generation, as a long life would
+            if (plan.snapshotNs() > 0) {
+                SnapshotRequests.make(setting, plan.snapshotNs());
+            }
+            caller.openLoop(write, new Timeline(System.nanoTime(), rate, plan.rateSettleNs()));
+            final Machine before = Machine.now();
+            final long otherNs = subject.otherCpuNs();
+            final Timeline timeline = new Timeline(System.nanoTime() + Timeline.LEAD_NS, rate, plan.rateNs());
+            final int unsent = caller.openLoop(write, timeline);
+            SnapshotRequests.withdraw(setting);
+            print(openLoopCell(rate, timeline, unsent, before, subject.otherCpuNs() - otherNs).with(warmed));
+        }
+    }
+
+    /** Also leaves the timeline for {@link Rig}, which sets it beside what it has watched. */
+    private Cell openLoopCell(int rate, Timeline timeline, int unsent, Machine before, long otherCpuNs)
+        throws IOException {
+        final Machine after = Machine.now();
+        timeline.writeTo(setting.memory());
+        final double answeredPerSecond = (timeline.count() - unsent) * 1e9 / (after.atNs() - timeline.span().fromNs());
+        return Cell.of(Cell.circumstances(contender, plan, Cell.Kind.RATE, plan.sizes().getFirst(), rate),
+            timeline.histogram(), before, after, otherCpuNs)
+            .with(Map.of("opsPerSecond", answeredPerSecond, "unsent", (double) unsent, "seconds", plan.rateNs() / 1e9));
+    }
+
     private void warmAndMeasure(Subject subject, Caller caller, Cell.Kind kind, Caller.Operation operation)
         throws Exception {
-        warmUp(caller, List.of(operation));
-        for (int width : plan.outstanding()) {
-            measure(subject, kind, plan.sizes().getFirst(), width, ns -> caller.closedLoop(operation, width, ns));
+        final IntFunction<Load> closed = width -> ns -> caller.closedLoop(operation, width, ns);
+        warmUp(closed, 1);
+        closedLoops(subject, kind, plan.sizes().getFirst(), closed);
+    }
+
+    private void closedLoops(Subject subject, Cell.Kind kind, int bytes, IntFunction<Load> closed) throws Exception {
+        for (int round = 0; round < plan.rounds(); round++) {
+            for (int width : plan.outstanding()) {
+                measure(subject, kind, bytes, width, closed.apply(width));
+            }
         }
     }
 
     /** Adds a wide load to those of the plan, since a narrow one alone makes too few calls for the compiler. */
-    private void warmUp(Caller caller, List<Caller.Operation> operations) throws Exception {
+    private void warmUp(IntFunction<Load> closed, int shorter) throws Exception {
         final Set<Integer> widths = new TreeSet<>(plan.outstanding());
         widths.add(WARM_WIDTH);
-        final List<Load> loads = new ArrayList<>();
-        for (Caller.Operation operation : operations) {
-            widths.forEach(width -> loads.add(ns -> caller.closedLoop(operation, width, ns)));
-        }
-        final WarmUp warmUp = new WarmUp(plan.warmNs(plan.layout()), plan.warmCapNs(plan.layout()));
-        warmUp.run(loads);
+        final WarmUp warmUp = new WarmUp(plan.warmNs(plan.layout()) / shorter, plan.warmCapNs(plan.layout()) / shorter);
+        warmUp.run(widths.stream().map(closed::apply).toList());
         warmed = warmUp.figures();
     }
 

@@ -1,6 +1,8 @@
 package io.balsa.benchmarks.rig;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.balsa.raft.RaftStatus;
 
@@ -10,6 +12,11 @@ interface Member extends AutoCloseable {
 
     /** See {@link Subject#propose}. */
     boolean propose(int slot, Command command) throws Exception;
+
+    /** See {@link Subject#blockingWrite}. */
+    default Optional<Consumer<Command>> blockingWrite() {
+        return Optional.empty();
+    }
 
     /** See {@link Subject#read}. */
     default boolean read(int slot) throws Exception {
@@ -28,6 +35,10 @@ interface Member extends AutoCloseable {
     /** Tells how far this member has come; needed between hosts only. */
     default Progress progress() {
         throw new UnsupportedOperationException("not measured between hosts");
+    }
+
+    /** Takes a snapshot under load, see {@link SnapshotRequests}; a system that takes enough by itself does nothing. */
+    default void snapshot() throws Exception {
     }
 
     /** Takes a snapshot at an idle leader and drops the log before it; needs {@link Setting#snapshots}. */

@@ -2,7 +2,9 @@ package io.balsa.benchmarks.rig;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.balsa.raft.RaftStatus;
@@ -23,6 +25,7 @@ final class MembersInJvm implements Subject {
     public void start(Answers answers) throws Exception {
         for (int id = 0; id < NODES; id++) {
             members.add(contender.member(id, setting, answers));
+            SnapshotRequests.follow(id, setting, members.getLast()::snapshot);
         }
         leader = Await.first(members, Member::leads, "a leader");
     }
@@ -30,6 +33,11 @@ final class MembersInJvm implements Subject {
     @Override
     public boolean propose(int slot, Command command) throws Exception {
         return leader.propose(slot, command);
+    }
+
+    @Override
+    public Optional<Consumer<Command>> blockingWrite() {
+        return leader.blockingWrite();
     }
 
     @Override

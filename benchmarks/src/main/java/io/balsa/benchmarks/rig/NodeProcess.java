@@ -35,7 +35,9 @@ final class NodeProcess {
             gate.serve(id, member);
         } else if (contender.hasMembers()) {
             final Gate gate = new Gate(false);
-            gate.serve(id, contender.member(id, setting, gate));
+            final Member member = contender.member(id, setting, gate);
+            SnapshotRequests.follow(id, setting, member::snapshot);
+            gate.serve(id, member);
         } else {
             contender.node(id, setting, Layout.PROCESSES);
             ending.join();

@@ -25,21 +25,27 @@ import io.balsa.benchmarks.hosts.Link;
  * @param reads       whether linearizable reads are measured as well
  * @param kills       how often the leader is killed; 0: never
  * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
+ * @param rounds      how often each closed loop is measured in one start
  * @param warmNs      the shortest warm-up; three times that where the nodes are processes, which warm up apart
  * @param warmCapNs   the time after which a warm-up ends although the system is not steady; likewise
  * @param measureNs   how long each figure is measured
+ * @param rateNs      how long each open loop is measured
+ * @param snapshotNs  the time between the snapshots of a node in an open loop; 0: none are asked for
+ * @param from        the files of earlier runs, which are reported together instead of measuring
  * @param dir         where the nodes' data goes
  * @param out         where the results go: this with an ending
  * @param jvmOptions  more options for the measured JVMs
  * @param hosts       the options of the layout hosts
  */
 record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
-            List<Boolean> durable, List<Integer> rates, boolean reads, int kills, int repeats, long warmNs,
-            long warmCapNs, long measureNs, Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
+            List<Boolean> durable, List<Integer> rates, boolean reads, int kills, int repeats, int rounds,
+            long warmNs, long warmCapNs, long measureNs, long rateNs, long snapshotNs, List<Path> from,
+            Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
     static final String USAGE = """
         rig [--quick | --full] [--systems a,b] [--outstanding 1,64] [--size 64,1024] [--layout jvm,processes,sockets]
             [--durability forced,memory] [--rates 1000,20000] [--reads yes|no] [--kills N] [--repeats N]
             [--warmup SECONDS] [--warmup-cap SECONDS] [--seconds SECONDS] [--dir DIR] [--out PATH] [--jvm "OPTIONS"]
+            [--rounds N] [--rate-seconds SECONDS] [--snapshots SECONDS] [--from A.json,B.json]
         rig --layout hosts [--link lan,zones,regions20,regions80,narrow,lossy,100mbit+20ms+1%+256kib]
             [--systems tcp,sealed,balsa,etcd,sofajraft] [--measures small,large,pipelined,down,snapshot]
             [--rmem-max machine,212992] [--tcp cubic|bbr] [--large BYTES] [--state BYTES] [--repeats N] ...""";
@@ -90,6 +96,11 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         return layout == Layout.JVM ? warmCapNs : 3 * warmCapNs;
     }
 
+    /** Returns how long an open loop runs before it is measured. */
+    long rateSettleNs() {
+        return rateNs / 12;
+    }
+
     /** A median needs fewer writes than a rate does, and a 99th percentile needs more. */
     long measureNs(Trial trial) {
         return switch (trial) {
@@ -107,11 +118,12 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
     private static final class Parser {
         private static final List<String> ONLY_HOSTS =
             List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
-        private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap");
+        private static final List<String> NOT_HOSTS =
+            List.of("--outstanding", "--rates", "--reads", "--warmup-cap", "--rounds", "--rate-seconds", "--snapshots");
 
         private final Set<String> given = new TreeSet<>();
         private List<Contender> systems = Arrays.stream(Contender.values())
-            .filter(any -> any != Contender.TCP && any != Contender.CALLS)
+            .filter(any -> any != Contender.TCP && any != Contender.CALLS && !any.isOtherLoad())
             .toList();
         private List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
         private List<Integer> sizes = List.of(64, 1024);
@@ -121,9 +133,13 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         private boolean reads;
         private int kills;
         private int repeats = 5;
+        private int rounds = 1;
         private double warm = 4;
         private double warmCap = 60;
         private double seconds = 3;
+        private double rateSeconds;
+        private double snapshotSeconds;
+        private List<Path> from = List.of();
         private Path dir = Path.of(System.getProperty("rig.dir", "."));
         private Path out = dir.resolveSibling("report");
         private List<String> jvmOptions = List.of();
@@ -168,9 +184,13 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 case "--reads" -> reads = oneOf(value, "yes", "no").equals("yes");
                 case "--kills" -> kills = Integer.parseInt(value);
                 case "--repeats" -> repeats = Integer.parseInt(value);
+                case "--rounds" -> rounds = Integer.parseInt(value);
                 case "--warmup" -> warm = Double.parseDouble(value);
                 case "--warmup-cap" -> warmCap = Double.parseDouble(value);
                 case "--seconds" -> seconds = Double.parseDouble(value);
+                case "--rate-seconds" -> rateSeconds = Double.parseDouble(value);
+                case "--snapshots" -> snapshotSeconds = Double.parseDouble(value);
+                case "--from" -> from = list(value, Path::of);
                 case "--dir" -> dir = Path.of(value);
                 case "--out" -> out = Path.of(value);
                 case "--jvm" -> jvmOptions = list(value.trim(), " +", Function.identity());
@@ -193,8 +213,16 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
             if (hosts) {
                 fitToHosts();
             }
-            return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, kills, repeats, nanos(warm),
-                nanos(warmCap), nanos(seconds), dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions,
+            rateSeconds = given.contains("--rate-seconds") ? rateSeconds : seconds;
+            require(rounds > 0, "--rounds takes 1 or more, not " + rounds);
+            require(rateSeconds > 0 && snapshotSeconds >= 0, "--seconds, --rate-seconds and --snapshots take a time");
+            for (int rate : rates) {
+                require(rate > 0 && rate * rateSeconds <= Timeline.MOST_OPERATIONS, "an open loop has 1 to "
+                    + Timeline.MOST_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
+            }
+            return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, kills, repeats, rounds,
+                nanos(warm), nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), from,
+                dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions,
                 new HostsPlan(links, trials, rmemMax, tcp, largeBytes, stateBytes));
         }
 

@@ -22,9 +22,9 @@ final class Ports {
 
     private static final int FIRST = Integer.getInteger(PROPERTY, 19_400);
     private static final int EACH = 10;
-    private static final int RANGE_FIRST = 20_000;
+    private static final int RANGE_FIRST = 28_000;
     private static final int RANGE = 200;
-    private static final int RANGES = 50;
+    private static final int RANGES = 23;
 
     private Ports() {
     }

@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -47,10 +46,8 @@ final class RatisReplica extends BaseStateMachine {
     @Override
     public long takeSnapshot() throws IOException {
         final TermIndex last = getLastAppliedTermIndex();
-        final ByteArrayOutputStream state = new ByteArrayOutputStream();
-        map.writeTo(state);
         final Path file = snapshots.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
-        Files.write(file, state.toByteArray(), StandardOpenOption.CREATE, StandardOpenOption.DSYNC);
+        Files.write(file, map.toBytes(), StandardOpenOption.CREATE, StandardOpenOption.DSYNC);
         snapshots.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, null), last));
         return last.getIndex();
     }

@@ -36,6 +36,8 @@ final class Report {
                     printLoads(out, new Topic(layout, forced, Cell.Kind.WRITE, bytes), plan.outstanding());
                     printStages(out, new Topic(layout, forced, Cell.Kind.WRITE, bytes));
                     printLoads(out, new Topic(layout, forced, Cell.Kind.RATE, bytes), plan.rates());
+                    TailReport.all(plan, results, new Topic(layout, forced, Cell.Kind.RATE, bytes))
+                        .forEach(tails -> tails.print(out));
                     printLoads(out, new Topic(layout, forced, Cell.Kind.READ, bytes), plan.outstanding());
                     printLoads(out, new Topic(layout, forced, Cell.Kind.PING, bytes), plan.outstanding());
                     printIdle(out, new Topic(layout, forced, Cell.Kind.IDLE, bytes));

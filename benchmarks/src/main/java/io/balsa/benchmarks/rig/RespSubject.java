@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Servers that speak the protocol of Redis, as their clients see them: each slot is a connection of its own to the
- * leader, and one thread waits for all of them.
+ * Servers that speak the protocol of Redis, as their clients see them: each slot is a connection of its own to one
+ * node, and one thread waits for all of them.
  */
 final class RespSubject implements Subject {
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -18,9 +18,19 @@ final class RespSubject implements Subject {
     private static final int KEY_BYTES = Long.BYTES;
     private static final byte[] SET = RespClient.ascii("SET");
     private static final byte[] GET = RespClient.request(RespClient.ascii("GET"), new byte[KEY_BYTES]);
+    private static final byte[] COUNTER = RespClient.ascii("counter");
+    private static final byte[] INCR = RespClient.request(RespClient.ascii("INCR"), COUNTER);
+    private static final byte[] EVAL = RespClient.request(RespClient.ascii("EVAL"),
+        RespClient.ascii("return redis.call('incr', KEYS[1])"), RespClient.ascii("1"), COUNTER);
     private static final byte[] PING = RespClient.request(RespClient.ascii("PING"));
     private static final byte[] INFO = RespClient.request(RespClient.ascii("INFO"), RespClient.ascii("replication"));
 
+    /** Says what a write is, and where the connections go. */
+    enum Writes {
+        SET, SET_AT_FOLLOWER, INCR, SCRIPT
+    }
+
+    private final Writes writes;
     private final Nodes nodes;
     private final List<String> addresses;
     private final RespClient[] clients = new RespClient[Caller.MOST_OUTSTANDING];
@@ -31,7 +41,8 @@ final class RespSubject implements Subject {
     private long lookAgainNs = System.nanoTime();
 
     /** @param addresses where clients find each node */
-    RespSubject(Nodes nodes, List<String> addresses) {
+    RespSubject(Nodes nodes, List<String> addresses, Writes writes) {
+        this.writes = writes;
         this.nodes = nodes;
         this.addresses = addresses;
     }
@@ -45,7 +56,12 @@ final class RespSubject implements Subject {
 
     @Override
     public boolean propose(int slot, Command command) throws IOException {
-        return send(slot, RespClient.request(SET, Arrays.copyOf(command.bytes(), KEY_BYTES), command.bytes()));
+        return send(slot, switch (writes) {
+            case SET, SET_AT_FOLLOWER ->
+                RespClient.request(SET, Arrays.copyOf(command.bytes(), KEY_BYTES), command.bytes());
+            case INCR -> INCR;
+            case SCRIPT -> EVAL;
+        });
     }
 
     @Override
@@ -63,7 +79,8 @@ final class RespSubject implements Subject {
             return false;
         }
         if (clients[slot] == null) {
-            clients[slot] = RespClient.connect(addresses.get(leader));
+            final int node = writes == Writes.SET_AT_FOLLOWER ? (leader + 1) % addresses.size() : leader;
+            clients[slot] = RespClient.connect(addresses.get(node));
             clients[slot].channel().register(selector, SelectionKey.OP_READ, slot);
         }
         clients[slot].send(request);

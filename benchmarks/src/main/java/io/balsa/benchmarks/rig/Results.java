@@ -32,6 +32,7 @@ record Results(List<Cell> cells) {
                 case PING -> "PING, which the server answers by itself";
                 case IDLE -> "idle, with clients that are connected and silent";
                 case RATE -> "writes at a rate, open loop";
+                case STALL -> "the longest stalls of an open loop";
                 case START -> "start to the first write";
                 case FAILOVER -> "kill -9 of the leader to the first new write";
             };
@@ -58,11 +59,15 @@ record Results(List<Cell> cells) {
         return values.length == 0 ? OptionalDouble.empty() : OptionalDouble.of(median(values));
     }
 
-    /** The sum of what the disk (of a durable write) and the wire take by themselves, if both were measured. */
+    /**
+     * The sum of what the disk (of a durable write) and the wire take by themselves, if both were measured. The disk is
+     * forced as Balsa's default writer does, where that was measured.
+     */
     OptionalDouble floor(Topic topic) {
         final Topic floors = new Topic(Layout.JVM, true, Cell.Kind.WRITE, topic.bytes());
         final OptionalDouble wire = medianOf(floors, Contender.UDP, 1, "p50us");
-        final OptionalDouble disk = medianOf(floors, Contender.FILES, 1, "p50us");
+        final OptionalDouble mapped = medianOf(floors, Contender.MAPPED, 1, "p50us");
+        final OptionalDouble disk = mapped.isPresent() ? mapped : medianOf(floors, Contender.FILES, 1, "p50us");
         if (wire.isEmpty() || !topic.forced() || topic.kind() == Cell.Kind.READ) {
             return wire;
         }

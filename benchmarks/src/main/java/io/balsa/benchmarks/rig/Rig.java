@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.balsa.benchmarks.JvmArguments;
 import io.balsa.benchmarks.hosts.Hosts;
 
 /**
@@ -23,12 +24,10 @@ import io.balsa.benchmarks.hosts.Hosts;
  * a repeat, all with the same JVM options. {@code benchmarks/bin/rig} starts it.
  */
 public final class Rig {
+    /** All systems get these besides Balsa's own flags: the heap, and what the peers need. */
     private static final List<String> JVM_OPTIONS = List.of("-Xms1g", "-Xmx1g",
-        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED",
-        "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED", "--add-opens=java.base/java.util=ALL-UNNAMED",
-        "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-        "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--enable-native-access=ALL-UNNAMED",
-        "-XX:+IgnoreUnrecognizedVMOptions", "--sun-misc-unsafe-memory-access=allow");
+        "--add-opens=java.base/java.lang=ALL-UNNAMED", "--add-opens=java.base/java.util=ALL-UNNAMED",
+        "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
     private static final int LONGEST_JOB_MINUTES = 10;
     /** A job at the sockets warms up for each of PING, SET and GET. */
     private static final int MOST_WARM_UPS = 3;
@@ -63,11 +62,31 @@ public final class Rig {
                 System.exit(EX_UNAVAILABLE);
             });
         }
+        if (!plan.from().isEmpty()) {
+            reportEarlierRuns(plan);
+            return;
+        }
         Files.createDirectories(plan.dir());
         final String surroundings = Surroundings.describe(plan);
         final Rig rig = new Rig(plan, Arrays.asList(args));
         Runtime.getRuntime().addShutdownHook(new Thread(rig::endEarly, "end"));
-        final List<Cell> cells = rig.measureAll();
+        report(plan, rig.measureAll(), surroundings);
+    }
+
+    private static void reportEarlierRuns(Plan plan) throws IOException {
+        final List<Written.Run> runs = new ArrayList<>();
+        for (Path file : plan.from()) {
+            try {
+                runs.add(Written.read(file));
+            } catch (IOException e) {
+                System.err.println("rig: --from takes the JSON files of earlier runs: " + e);
+                System.exit(2);
+            }
+        }
+        report(plan, runs.stream().flatMap(run -> run.cells().stream()).toList(), runs.getFirst().surroundings());
+    }
+
+    private static void report(Plan plan, List<Cell> cells, String surroundings) throws IOException {
         final Results results = new Results(cells);
         new Report(plan, results).print(System.out, surroundings);
         System.err.println("rig: wrote " + new Written(plan, results, surroundings).toFiles());
@@ -131,14 +150,11 @@ public final class Rig {
             final Process process = start(command(job, scratch, memory));
             final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
             final long limitNs =
-                TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout());
+                TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout())
+                    + 2L * plan.rates().size() * plan.rateNs();
             CompletableFuture.delayedExecutor(limitNs, TimeUnit.NANOSECONDS).execute(() -> end(process));
             try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    if (line.startsWith(Cell.PREFIX)) {
-                        cells.add(Cell.parse(line));
-                    }
-                }
+                cells.addAll(new JobOutput(scratch, memory).read(lines));
             }
             if (process.waitFor() != 0) {
                 System.err.printf(Locale.ROOT, "rig: %s failed with status %d, see above%n", job, process.exitValue());
@@ -182,12 +198,18 @@ public final class Rig {
     private List<String> command(Job job, Path scratch, Path memory) {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(JvmArguments.ofBalsa());
         command.addAll(JVM_OPTIONS);
         if (job.layout() == Layout.HOSTS) {
             // The files of performance data are named by process ids, which isolated processes count anew.
             command.addAll(List.of("-D" + Ports.HOSTS_PROPERTY + "=true", "-XX:+PerfDisableSharedMem"));
+        }
+        if (job.layout() == Layout.HOSTS || !plan.rates().isEmpty()) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.
             command.add("-XX:+AlwaysPreTouch");
+        }
+        if (!plan.rates().isEmpty()) {
+            command.add(Safepoints.option(memory));
         }
         command.addAll(plan.jvmOptions());
         command.addAll(List.of("-Djava.io.tmpdir=" + scratch, "-Drig.etcd=" + System.getProperty("rig.etcd", ""),

@@ -1,10 +1,12 @@
 package io.balsa.benchmarks.rig;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -51,6 +53,17 @@ final class SmallMap {
                 out.write(value);
             }
         }
+    }
+
+    /** Returns what {@link #writeTo} writes. */
+    byte[] toBytes() {
+        final ByteArrayOutputStream state = new ByteArrayOutputStream();
+        try {
+            writeTo(state);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return state.toByteArray();
     }
 
     /** Replaces the content by what {@link #writeTo} wrote. */

@@ -80,8 +80,10 @@ final class SofaJraftMember implements Member {
             options.setElectionTimeoutMs(150);
             raft.setMaxElectionDelayMs(150);
         }
-        if (setting.snapshots()) {
+        if (setting.snapshots() || !Ports.ON_HOSTS) {
             options.setSnapshotUri(setting.home(id).resolve("snapshots").toString());
+        }
+        if (setting.snapshots()) {
             raft.setMaxByteCountPerRpc(SNAPSHOT_PIECE_BYTES);
         }
         return options;
@@ -120,6 +122,11 @@ final class SofaJraftMember implements Member {
     @Override
     public Progress progress() {
         return new Progress(node.isLeader(), replica.termLed, node.getLastAppliedLogIndex());
+    }
+
+    @Override
+    public void snapshot() throws InterruptedException {
+        await(node::snapshot);
     }
 
     /** Takes two snapshots, because SOFAJRaft keeps the log since the last but one. */
@@ -168,7 +175,7 @@ final class SofaJraftMember implements Member {
         @Override
         public void onApply(Iterator entries) {
             while (entries.hasNext()) {
-                map.put(entries.getData());
+                map.put(entries.getData().duplicate()); // the leader sends a late follower this very buffer
                 final Closure done = entries.done();
                 if (done != null) {
                     done.run(Status.OK());

@@ -2,6 +2,8 @@ package io.balsa.benchmarks.rig;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.balsa.raft.RaftStatus;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -22,6 +24,11 @@ interface Subject extends AutoCloseable {
 
     /** Hands over a write; false when the subject takes no more just now, or has no leader that is known. */
     boolean propose(int slot, Command command) throws Exception;
+
+    /** Returns the write of a system whose callers block, which any thread may call. Closed loops prefer it. */
+    default Optional<Consumer<Command>> blockingWrite() {
+        return Optional.empty();
+    }
 
     /** Hands over a linearizable read of one value; false as for a write. */
     default boolean read(int slot) throws Exception {

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonPrimitive;
 import io.balsa.benchmarks.rig.Results.Topic;
 
 /** The results as files: every cell as JSON, and charts of the medians as SVG. */
@@ -31,46 +38,56 @@ final class Written {
         for (Layout layout : Layout.values()) {
             for (boolean forced : List.of(true, false)) {
                 for (int bytes : plan.sizes()) {
-                    final Topic topic = new Topic(layout, forced, Cell.Kind.WRITE, bytes);
-                    if (plan.outstanding().size() > 1 && results.any(topic::covers)) {
-                        files.add(Files.writeString(Path.of(String.format(Locale.ROOT, "%s-%s-%s-%d.svg", plan.out(),
-                            layout, Plan.durability(forced), bytes)), chart(topic)));
-                    }
+                    writeCharts(layout, forced, bytes, files);
                 }
             }
         }
         return files;
     }
 
+    private void writeCharts(Layout layout, boolean forced, int bytes, List<Path> files) throws IOException {
+        final String name =
+            String.format(Locale.ROOT, "%s-%s-%s-%d", plan.out(), layout, Plan.durability(forced), bytes);
+        final Topic topic = new Topic(layout, forced, Cell.Kind.WRITE, bytes);
+        if (plan.outstanding().size() > 1 && results.any(topic::covers)) {
+            files.add(Files.writeString(Path.of(name + ".svg"), chart(topic)));
+        }
+        for (TailReport tails : TailReport.all(plan, results, new Topic(layout, forced, Cell.Kind.RATE, bytes))) {
+            files.add(Files.writeString(Path.of(name + "-at-" + tails.rate() + ".svg"), tails.chart()));
+        }
+    }
+
+    /** Holds what the JSON file of a run says. */
+    record Run(String surroundings, List<Cell> cells) {}
+
+    private record Stored(String surroundings, List<Map<String, String>> cells) {}
+
+    static Run read(Path json) throws IOException {
+        final Stored stored;
+        try {
+            stored = new Gson().fromJson(Files.readString(json), Stored.class);
+        } catch (JsonParseException e) {
+            throw new IOException(json + " is not the JSON of a run", e);
+        }
+        if (stored == null || stored.surroundings() == null || stored.cells() == null) {
+            throw new IOException(json + " holds no cells");
+        }
+        return new Run(stored.surroundings(), stored.cells().stream().map(Cell::new).toList());
+    }
+
     private String json() {
-        final StringBuilder json = new StringBuilder("{\"surroundings\": ");
-        string(json, surroundings).append(",\n \"cells\": [");
-        String separator = "\n  ";
+        final JsonArray cells = new JsonArray();
         for (Cell cell : results.cells()) {
-            json.append(separator);
-            object(json, cell.values());
-            separator = ",\n  ";
+            final JsonObject values = new JsonObject();
+            cell.values().forEach((name, value) -> values.add(name,
+                value.matches("-?[0-9]+(\\.[0-9]+)?") ? new JsonPrimitive(new BigDecimal(value))
+                    : new JsonPrimitive(value)));
+            cells.add(values);
         }
-        return json.append("\n ]}\n").toString();
-    }
-
-    private static void object(StringBuilder json, Map<String, String> values) {
-        json.append('{');
-        String separator = "";
-        for (Map.Entry<String, String> value : values.entrySet()) {
-            string(json.append(separator), value.getKey()).append(": ");
-            if (value.getValue().matches("-?[0-9]+(\\.[0-9]+)?")) {
-                json.append(value.getValue());
-            } else {
-                string(json, value.getValue());
-            }
-            separator = ", ";
-        }
-        json.append('}');
-    }
-
-    private static StringBuilder string(StringBuilder json, String text) {
-        return json.append('"').append(text.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
+        final JsonObject json = new JsonObject();
+        json.addProperty("surroundings", surroundings);
+        json.add("cells", cells);
+        return new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(json) + '\n';
     }
 
     private String chart(Topic topic) {

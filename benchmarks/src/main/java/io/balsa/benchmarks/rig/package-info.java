@@ -4,21 +4,28 @@
  *
  * <pre>
  * option          meaning                                                         default
- * --systems       files, udp (the floors), balsa, sealed (with a cluster key),    all that are installed
+ * --systems       files, mapped, udp (the floors), balsa, typed (its submit),     all that are installed
+ *                 sealed (with a cluster key),
  *                 jgroups, aeron, sofajraft, ratis, etcd, redis;
- *                 only when named, calls (Balsa with the other log writer)
+ *                 only when named, calls (Balsa with the other log writer),
+ *                 and at sockets follower (SET there), counter (INCR of one
+ *                 key) and script (the same by EVAL)
  * --layout        jvm; processes; sockets (servers as users start them); hosts    jvm
  * --durability    forced; memory                                                  forced
  * --outstanding   operations under way (closed loop); at sockets, connections     1,16,64,256,1024
  * --rates         operations a second (open loop)                                 none
+ * --rate-seconds  for each open loop, which has the first size                    as --seconds
+ * --snapshots     seconds between the snapshots of a node in an open loop         none
  * --size          bytes of a command                                              64,1024
  * --reads         yes: linearizable reads too                                     no
  * --kills         how often the leader gets SIGKILL                               0
  * --repeats       fresh starts of each system                                     5
+ * --rounds        how often each closed loop is measured in one start             1
  * --seconds       for each figure                                                 3
  * --warmup        least seconds of warm-up; three times that for processes        4
  * --warmup-cap    most seconds of warm-up; likewise                               60
  * --dir, --out    the nodes' data; the JSON and SVG files                         in benchmarks/target/rig
+ * --from          JSON files of earlier runs: reports them, and measures nothing
  * --jvm           more options for the measured JVMs, which have 1 GiB of heap
  * --quick         outstanding 1,64,1024, 3 repeats, 1.5 seconds, a warm-up of
  *                 2 to 20 seconds, and sealed only where --systems names it
@@ -26,16 +33,21 @@
  *
  * <h2>Method</h2>
  * <ul>
- * <li>Each start warms up in rounds of a second, which run all its sizes and closed loops. It is steady when the median
+ * <li>Each start warms up in rounds of a second, which run all closed loops of a size. It is steady when the median
  * rate of three rounds is at most 5 % above that of the three before, and the measuring JVM compiled for at most 15 %
  * of the time. For nodes in other processes, the rate alone tells. Reads and PING warm up again. The last column gives
- * the length, and counts the starts that reached the cap first: their figures may be too low.
+ * the length, and counts the figures taken after the cap was reached first: they may be too low. Each further size
+ * warms up again, for a third of the time.
  * <li>Latency runs from just before an operation is submitted to its reply. In an open loop it runs from when the
  * operation was due, so a pause counts for every operation that it delays.
  * <li>With all operations under way, the caller sleeps until half are answered. Where replies must be polled, it backs
  * off to 50 us; for Aeron Cluster it sleeps as the agents do.
- * <li>The floor is a write and {@code fdatasync} on three files at once, plus a UDP round trip on loopback. For reads
- * and for memory durability it is the round trip alone.
+ * <li>The floor is a store into a mapping and {@code msync} on three files at once, plus a UDP round trip on loopback.
+ * Without the system {@code mapped} it is a write and {@code fdatasync}. For reads and for memory durability it is the
+ * round trip alone.
+ * <li>The system {@code typed} blocks in {@code TypedNode.submit}, with a record of a key and a string. In a closed
+ * loop in one JVM each outstanding command is a virtual thread that repeats the call. Elsewhere each command starts a
+ * virtual thread. It keeps the default snapshots, while {@code balsa} takes them only on request.
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and
  * the hypervisor took. Above 0.3 of a core, distrust the row.
  * <li>A start lasts until the first write is answered. A failover lasts from the kill until a later write is answered;
@@ -44,13 +56,32 @@
  * CPU is measured over eight seconds, from five seconds after the last request.
  * </ul>
  *
+ * <h2>Fixed rates</h2>
+ * <ul>
+ * <li>An open loop follows the closed ones, a full collection in the caller's JVM, and a twelfth of its length to
+ * settle. With rates, all heaps are touched at the start, which makes that slower.
+ * <li>The caller sleeps until a command is due. The kernel wakes it up to 50 us late, which counts for every system.
+ * At most 8,192 commands are under way. A system that is still behind two seconds after the end gets no more; the rest
+ * counts as "never sent", and as waiting until then.
+ * <li>With {@code --snapshots} the nodes take turns. The members of Aeron Cluster take theirs together, and Ratis keeps
+ * its own pace. The names of files prove snapshots, new segments and deletions. jgroups-raft has a single log file,
+ * which a snapshot cuts; Aeron Cluster deletes nothing.
+ * <li>The floor forces whatever is due on each of three files and adds a round trip; the second of the three counts.
+ * <li>The rig's own process watches meanwhile. On each core a thread with real-time priority sleeps for 2 ms, and a
+ * delay above 0.5 ms is a pause of the machine. Every 20 ms it reads the stolen time, which has steps of 10 ms, and
+ * forces a small file; above 3 ms the disk counts as busy, whoever made it so. The measured JVMs log their safepoints.
+ * <li>A net latency is the measured one less the time in which any core was paused. The queue that a pause leaves
+ * behind, shorter pauses and a slow disk still count against the system.
+ * </ul>
+ *
  * <h2>The peers</h2>
  * Each has the settings, among those that it offers, that measured best on two cores. None weakens durability. Balsa
  * has its defaults, and its calls are {@code RaftNode.offer} and {@code offerRead}. Each table names its calls.
  * <ul>
  * <li>jgroups-raft 1.1.4, {@code RaftHandle.setAsync} and {@code getAsync}: TCP with {@code tcp_nodelay},
  * {@code no-bundler} and no thread pool; credits of 10 MB; file log with {@code log_use_fsync} and a cache of 16,384
- * entries; no snapshots; FD_SOCK2 and FD_ALL3. The bundlers {@code transfer-queue} and {@code sender-sends} are slower.
+ * entries; snapshots on request only; FD_SOCK2 and FD_ALL3. The bundlers {@code transfer-queue} and
+ * {@code sender-sends} are slower.
  * For failover it keeps its default bundler and thread pool, without which it took no write after a kill.
  * Without the pool its start is slower. Without writes, it answers a read before any follower has replied: the table of
  * reads shows it, and never takes it for the best peer.

@@ -83,11 +83,26 @@ final class CallerTest {
         try (Stalling subject = new Stalling(100, null)) {
             final Caller caller = new Caller(subject);
             subject.start(caller);
-            final Histogram latencies = caller.openLoop(caller.writes(COMMANDS), 1_000, TimeUnit.SECONDS.toNanos(1));
-            assertEquals(1_000, latencies.getTotalCount(), 1, "one operation each millisecond, pause or not");
+            final Timeline timeline = new Timeline(System.nanoTime(), 1_000, TimeUnit.SECONDS.toNanos(1));
+            caller.openLoop(caller.writes(COMMANDS), timeline);
+            final Histogram latencies = timeline.histogram();
+            assertEquals(1_000, (double) latencies.getTotalCount(), 1,
+                "one operation each millisecond, pause or not");
             // those due in the first 200 of its 300 ms waited for 100 ms or more
             final long waited = latencies.getCountBetweenValues(TimeUnit.MILLISECONDS.toNanos(100), Long.MAX_VALUE / 2);
             assertTrue(waited >= 190, waited + " operations saw the pause");
+        }
+    }
+
+    @Test
+    void operationsThatWereNeverSentCountAsWaitingUntilTheEnd() throws Exception {
+        try (Stalling subject = new Stalling(-1, null)) {
+            final Caller caller = new Caller(subject);
+            subject.start(caller);
+            final long secondNs = TimeUnit.SECONDS.toNanos(1);
+            final Timeline overdue = new Timeline(System.nanoTime() - 11 * secondNs, 1_000, secondNs);
+            assertEquals(1_000, caller.openLoop(caller.writes(COMMANDS), overdue));
+            assertTrue(overdue.histogram().getMinValue() > 9 * secondNs);
         }
     }
 

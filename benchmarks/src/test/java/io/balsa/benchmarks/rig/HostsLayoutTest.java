@@ -21,6 +21,7 @@ import java.util.TreeMap;
 
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ final class HostsLayoutTest {
     }
 
     @Test
+    @Tag("slow")
     void theRigMeasuresALinkAndLeavesNothingBehind(@TempDir Path dir) throws Exception {
         final Optional<String> obstacle = Hosts.obstacle();
         assumeTrue(obstacle.isEmpty(), obstacle::get);
@@ -132,7 +134,8 @@ final class HostsLayoutTest {
         assertHas(report, "| zones | one TCP stream | 1,024,000 | **");
         assertHas(report, "| loopback | one TCP stream | **");
         assertFalse(report.contains("FAILED"), report);
-        assertHas(Files.readString(dir.resolve("report.json")), "\"kind\": \"pipelined\", \"link\": \"zones\"");
+        assertHas(Files.readString(dir.resolve("report.json")).replaceAll("\\s+", " "),
+            "\"kind\": \"pipelined\", \"link\": \"zones\"");
         assertArrayEquals(new String[0], dir.resolve("data").toFile().list());
     }
 

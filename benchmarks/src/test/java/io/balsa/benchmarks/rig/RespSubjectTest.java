@@ -45,7 +45,7 @@ final class RespSubjectTest {
             @Override
             public void close() {
             }
-        }, List.of("127.0.0.1:" + server.getLocalPort()));
+        }, List.of("127.0.0.1:" + server.getLocalPort()), RespSubject.Writes.SET);
         caller = new Caller(subject);
         subject.start(caller);
     }

@@ -47,7 +47,8 @@ final class HealthCheck {
             return Health.notReady("no leader");
         }
         if (marks.stream().allMatch(mark -> status.appliedIndex() < mark.index)) {
-            return Health.notReady("catching up");
+            final boolean hasAllCommitted = status.appliedIndex() >= metrics.leaderCommitIndex().orElse(Long.MAX_VALUE);
+            return Health.notReady(hasAllCommitted ? "the last entries are not committed" : "catching up");
         }
         // A rolling restart must wait for a rebuilt member's vote, or stopping the next member loses the majority.
         return !status.voter() && (self.get().votes() || self.get().willVote())

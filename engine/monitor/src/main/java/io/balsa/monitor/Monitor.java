@@ -38,6 +38,7 @@ public final class Monitor implements AutoCloseable {
     private final CompletableFuture<Optional<String>> ended;
     private final List<Consumer<MetricSink>> sources;
     private final Optional<Supplier<List<JobProgress>>> jobs;
+    private final Supplier<Optional<String>> unreadiness;
     private final History history = new History();
     private final RaftListener listener = history::onEvent;
     private final HealthCheck check = new HealthCheck();
@@ -53,6 +54,7 @@ public final class Monitor implements AutoCloseable {
         private final List<Consumer<MetricSink>> sources = new ArrayList<>();
         private Optional<Path> directory = Optional.empty();
         private Optional<Supplier<List<JobProgress>>> jobs = Optional.empty();
+        private Supplier<Optional<String>> unreadiness = Optional::empty;
 
         private Builder(RaftNode<?> node) {
             this.node = Objects.requireNonNull(node, "node");
@@ -79,6 +81,15 @@ public final class Monitor implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Lets the service say why it cannot serve although its node could. The source is called once a second and
+         * must not wait. Any client may see its words.
+         */
+        public Builder unreadyWhen(Supplier<Optional<String>> source) {
+            unreadiness = Objects.requireNonNull(source, "source");
+            return this;
+        }
+
         /** Starts reading, on daemon threads that end with the node or with {@link Monitor#close}. */
         public Monitor start() {
             final Monitor monitor = new Monitor(this);
@@ -95,6 +106,7 @@ public final class Monitor implements AutoCloseable {
         ended = node.ended();
         sources = List.copyOf(builder.sources);
         jobs = builder.jobs;
+        unreadiness = builder.unreadiness;
         final RaftMetrics first = node.metrics();
         sample = new Sample(Instant.now(), first, first, Health.STARTING);
     }
@@ -105,7 +117,7 @@ public final class Monitor implements AutoCloseable {
     }
 
     private void repeat(String name, long periodMs, Runnable task) {
-        Thread.ofPlatform().daemon().name("balsa-" + sample.status().nodeId() + "-" + name).start(() -> {
+        Thread.ofPlatform().daemon().name(node.name() + "-" + name).start(() -> {
             boolean warned = false;
             boolean last;
             do {
@@ -135,7 +147,9 @@ public final class Monitor implements AutoCloseable {
 
     synchronized void refresh() {
         final RaftMetrics now = node.metrics();
-        final Sample next = new Sample(Instant.now(), now, sample.now(), check.judge(now, System.nanoTime()));
+        final Health ofNode = check.judge(now, System.nanoTime());
+        final Sample next = new Sample(Instant.now(), now, sample.now(),
+            ofNode.ready() ? unreadiness.get().map(Health::notReady).orElse(ofNode) : ofNode);
         sample = next;
         sampledNs = System.nanoTime();
         history.add(next);

@@ -2,14 +2,11 @@ package io.balsa.monitor;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
@@ -24,25 +21,21 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class MonitorServer implements AutoCloseable {
-    private static final int BACKLOG = 128;
-
-    private final HttpServer server;
-    private final Exchanges exchanges = new Exchanges();
+    private final HttpPort server;
+    private final Thread acceptor;
     private final Addresses addresses;
     private final Routes routes;
     private final String url;
 
-    private MonitorServer(HttpServer server, HttpSettings settings, String scheme) {
+    private MonitorServer(HttpPort server, HttpSettings settings, String scheme) {
         this.server = server;
-        final InetSocketAddress bound = server.getAddress();
+        final InetSocketAddress bound = server.address();
         addresses = new Addresses(settings, scheme, bound.getPort(), bound.getAddress().isLoopbackAddress());
         routes = new Routes(addresses);
         final String host = bound.getAddress().isAnyLocalAddress() ? "localhost" : settings.bind();
         url = scheme + "://" + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
             + bound.getPort() + "/";
-        server.createContext("/", routes);
-        server.setExecutor(exchanges);
-        server.start();
+        acceptor = server.start(routes);
     }
 
     /**
@@ -51,37 +44,27 @@ public final class MonitorServer implements AutoCloseable {
      * @throws RaftException when the port cannot be had
      */
     public static MonitorServer open(HttpSettings settings) {
-        try {
-            return new MonitorServer(HttpServer.create(checked(settings), BACKLOG), settings, "http");
-        } catch (IOException e) {
-            throw cannotListen(settings, e);
-        }
+        return listen(settings, Optional.empty());
     }
 
     /**
      * Takes the port and speaks HTTPS.
      *
-     * @param tls makes the engine of each connection, such as {@code sslContext::createSSLEngine}
+     * @param tls makes the engine of each connection, such as {@code sslContext::createSSLEngine}; tried once here
      * @throws RaftException when the port cannot be had
      */
     public static MonitorServer open(HttpSettings settings, Supplier<SSLEngine> tls) {
-        final HttpsConfigurator configurator = SuppliedTls.configurator(tls);
+        Objects.requireNonNull(tls.get(), "the engine of tls"); // a supplier that cannot work fails the start
+        return listen(settings, Optional.of(tls));
+    }
+
+    private static MonitorServer listen(HttpSettings settings, Optional<Supplier<SSLEngine>> tls) {
         try {
-            final HttpsServer server = HttpsServer.create(checked(settings), BACKLOG);
-            server.setHttpsConfigurator(configurator);
-            return new MonitorServer(server, settings, "https");
+            return new MonitorServer(new HttpPort(new InetSocketAddress(settings.bind(), settings.port()), tls),
+                settings, tls.isPresent() ? "https" : "http");
         } catch (IOException e) {
             throw cannotListen(settings, e);
         }
-    }
-
-    /** Tries the address first, since the JDK's server keeps its socket open when it cannot bind. */
-    private static InetSocketAddress checked(HttpSettings settings) throws IOException {
-        final InetSocketAddress address = new InetSocketAddress(settings.bind(), settings.port());
-        try (ServerSocket trial = new ServerSocket()) {
-            trial.bind(address);
-        }
-        return address;
     }
 
     private static RaftException cannotListen(HttpSettings settings, IOException cause) {
@@ -107,7 +90,7 @@ public final class MonitorServer implements AutoCloseable {
      * @param raftAddress where its peers find this member
      */
     public String url(int nodeId, String raftAddress) {
-        return server.getAddress().getAddress().isAnyLocalAddress() ? addresses.pageOf(nodeId, raftAddress).orElse(url)
+        return server.address().getAddress().isAnyLocalAddress() ? addresses.pageOf(nodeId, raftAddress).orElse(url)
             : url;
     }
 
@@ -119,7 +102,7 @@ public final class MonitorServer implements AutoCloseable {
     /** Closes the port and all connections. The monitor and the node go on. */
     @Override
     public void close() {
-        exchanges.close();
-        Threads.uninterrupted(() -> server.stop(0));
+        server.close();
+        Threads.join(acceptor);
     }
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
+import io.balsa.monitor.internal.Descriptors;
 import io.balsa.raft.spi.Durations;
 
 /** Writes metrics in the text format 0.0.4 of Prometheus. */
@@ -57,6 +58,10 @@ final class PrometheusText implements MetricSink {
         }
         gauge("process_start_time_seconds", "Unix time at which the process started.",
             ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
+        Descriptors.ofThisProcess().ifPresent(descriptors -> {
+            gauge("process_open_fds", "Open file descriptors.", descriptors.open());
+            gauge("process_max_fds", "The limit of open file descriptors.", descriptors.limit());
+        });
         ProcessHandle.current().info().totalCpuDuration().ifPresent(
             cpu -> counter("process_cpu_seconds_total", "User and system time of the process.", cpu.toMillis() / 1e3));
     }

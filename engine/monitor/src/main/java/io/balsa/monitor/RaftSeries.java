@@ -16,7 +16,7 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         final RaftStatus status = metrics.status();
         sink.gauge("raft_node_id", "The id of this node, as in the label peer.", status.nodeId());
         sink.flag("raft_live", "Whether the node runs.", health.live());
-        sink.flag("raft_ready", "Whether the node has a leader and has caught up.", health.ready());
+        sink.flag("raft_ready", "Whether the node has a leader, has caught up and can serve.", health.ready());
         sink.flag("raft_state_diverged", "Whether the node saw state hashes differ in the last five minutes.",
             diverged || status.stateCheck().mismatch().isPresent());
         sink.counter("raft_frames_dropped_total", "Messages that were stale or malformed.", status.framesDropped());
@@ -26,7 +26,15 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         calls(metrics.calls());
         snapshots(status.snapshots());
         metrics.followers().forEach(this::follower);
+        clocks(metrics.clockOffsets());
         disk.ifPresent(this::files);
+    }
+
+    private void clocks(RaftMetrics.ClockOffsets offsets) {
+        offsets.dateMs().ifPresent(aheadMs -> sink.gauge("raft_cluster_time_offset_seconds",
+            "How far the group's date is ahead of the leader's clock.", aheadMs / 1e3));
+        offsets.peersMs().forEach((id, aheadMs) -> sink.gauge("raft_peer_clock_offset_seconds",
+            "How far the follower's clock is ahead of the leader's.", aheadMs / 1e3, "peer", id.toString()));
     }
 
     private void elections(RaftStatus status) {

@@ -11,17 +11,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLPeerUnverifiedException;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpsExchange;
+import io.balsa.monitor.Exchange.Reply;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Membership;
 
 /** Answers the requests to a node's HTTP port. All of them only read. */
-final class Routes implements HttpHandler {
+final class Routes {
     private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final String PAGE = "io/balsa/monitor/page/";
     private static final String SCRIPT = "text/javascript";
@@ -29,12 +25,6 @@ final class Routes implements HttpHandler {
         + "connect-src *; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     private static final Pattern AFTER = Pattern.compile("after=(\\d{1,18})");
     private static final String BASIC = "Basic ";
-
-    private record Reply(int status, String type, String body) {
-        static Reply line(int status, String text) {
-            return new Reply(status, "text/plain", text + "\n");
-        }
-    }
 
     private record Served(Monitor monitor, Access access) {
     }
@@ -51,28 +41,13 @@ final class Routes implements HttpHandler {
         served = Optional.of(new Served(monitor, access));
     }
 
-    @Override
-    public void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            final Reply reply = answerOrFail(exchange);
-            final Headers headers = exchange.getResponseHeaders();
-            headers.set("Content-Type", reply.type + "; charset=utf-8");
-            headers.set("Cache-Control", "no-store");
-            headers.set("X-Content-Type-Options", "nosniff");
-            headers.set("Content-Security-Policy", POLICY);
-            if (exchange.getRequestMethod().equals("HEAD")) {
-                exchange.sendResponseHeaders(reply.status, -1);
-            } else {
-                final byte[] body = reply.body.getBytes(UTF_8);
-                exchange.sendResponseHeaders(reply.status, body.length);
-                exchange.getResponseBody().write(body);
-            }
-        }
-    }
-
-    private Reply answerOrFail(HttpExchange exchange) throws IOException {
+    Reply answer(Exchange exchange) throws IOException {
+        exchange.add("Cache-Control", "no-store");
+        exchange.add("X-Content-Type-Options", "nosniff");
+        exchange.add("Content-Security-Policy", POLICY);
         try {
-            return answer(exchange);
+            return exchange.isWellFormed() ? route(exchange)
+                : Reply.line(400, "send a request of HTTP/1.1 whose headers are shorter than 64 KiB");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the request was abandoned", e);
@@ -85,36 +60,35 @@ final class Routes implements HttpHandler {
         }
     }
 
-    private Reply answer(HttpExchange exchange) throws IOException, InterruptedException {
-        if (!List.of("GET", "HEAD", "OPTIONS").contains(exchange.getRequestMethod())) {
-            exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
+    private Reply route(Exchange exchange) throws IOException, InterruptedException {
+        if (!List.of("GET", "HEAD", "OPTIONS").contains(exchange.method())) {
+            exchange.add("Allow", "GET, HEAD, OPTIONS");
             return Reply.line(405, "this port only reads; use GET");
         }
         final Optional<Served> node = served;
         final Health health = node.map(it -> it.monitor.health()).orElse(Health.STARTING);
-        return switch (exchange.getRequestURI().getPath()) {
+        return switch (exchange.path()) {
             case "/live" -> health.live() ? Reply.line(200, "live") : Reply.line(503, health.reason());
             case "/ready" -> Reply.line(health.ready() ? 200 : 503, health.reason());
             default -> node.isEmpty() ? Reply.line(503, "the node is starting; try again") : show(exchange, node.get());
         };
     }
 
-    private Reply show(HttpExchange exchange, Served node) throws IOException, InterruptedException {
+    private Reply show(Exchange exchange, Served node) throws IOException, InterruptedException {
         final List<Membership.Member> members = node.monitor.sample().status().members().membership().members();
-        if (!addresses.acceptsHost(header(exchange, "Host"), members)) {
+        if (!addresses.acceptsHost(exchange.header("Host"), members)) {
             return Reply.line(421, "this node does not know the name in the Host header; use its IP address, or add "
                 + "the name to --http-hosts");
         }
-        if (addresses.acceptsOrigin(header(exchange, "Origin"), members)) {
-            final Headers headers = exchange.getResponseHeaders();
-            headers.set("Access-Control-Allow-Origin", header(exchange, "Origin"));
-            headers.set("Access-Control-Allow-Headers", "Authorization");
-            headers.set("Access-Control-Allow-Credentials", "true"); // for client certificates
+        if (addresses.acceptsOrigin(exchange.header("Origin"), members)) {
+            exchange.add("Access-Control-Allow-Origin", exchange.header("Origin"));
+            exchange.add("Access-Control-Allow-Headers", "Authorization");
+            exchange.add("Access-Control-Allow-Credentials", "true"); // for client certificates
         }
-        if (exchange.getRequestMethod().equals("OPTIONS")) {
+        if (exchange.method().equals("OPTIONS")) {
             return Reply.line(200, "use GET");
         }
-        final String path = exchange.getRequestURI().getPath();
+        final String path = exchange.path();
         return switch (path) {
             case "/metrics" -> refusal(exchange, node.access, "Basic").orElseGet(() -> metrics(node.monitor));
             // Basic would open the browser's dialog for each member; the page asks once for all of them.
@@ -135,8 +109,8 @@ final class Routes implements HttpHandler {
         return new Reply(200, PrometheusText.CONTENT_TYPE, text.toString());
     }
 
-    private Reply state(HttpExchange exchange, Monitor monitor) {
-        final Matcher after = AFTER.matcher(Objects.toString(exchange.getRequestURI().getQuery(), ""));
+    private Reply state(Exchange exchange, Monitor monitor) {
+        final Matcher after = AFTER.matcher(exchange.query());
         return new Reply(200, "application/json",
             PageState.of(monitor, addresses, after.matches() ? Long.parseLong(after.group(1)) : 0).json());
     }
@@ -147,13 +121,13 @@ final class Routes implements HttpHandler {
         }
     }
 
-    private static Optional<Reply> refusal(HttpExchange exchange, Access access, String scheme)
+    private static Optional<Reply> refusal(Exchange exchange, Access access, String scheme)
         throws InterruptedException {
-        return switch (access.check(new Access.Client(exchange.getRemoteAddress().getAddress(),
-            login(header(exchange, "Authorization")), hasCertificate(exchange)))) {
+        return switch (access.check(new Access.Client(exchange.client(),
+            login(exchange.header("Authorization")), exchange.hasCertificate()))) {
             case ALLOWED -> Optional.empty();
             case NEEDS_LOGIN -> {
-                exchange.getResponseHeaders().set("WWW-Authenticate", scheme + " realm=\"balsa\", charset=\"UTF-8\"");
+                exchange.add("WWW-Authenticate", scheme + " realm=\"balsa\", charset=\"UTF-8\"");
                 yield Optional.of(Reply.line(401, "give a user's name and password, by HTTP Basic authentication"));
             }
             case NEEDS_CERTIFICATE -> Optional.of(Reply.line(403, "show a client certificate that this node trusts"));
@@ -173,17 +147,5 @@ final class Routes implements HttpHandler {
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
-    }
-
-    private static boolean hasCertificate(HttpExchange exchange) {
-        try {
-            return exchange instanceof HttpsExchange secure && secure.getSSLSession().getPeerCertificates().length > 0;
-        } catch (SSLPeerUnverifiedException e) {
-            return false;
-        }
-    }
-
-    private static String header(HttpExchange exchange, String name) {
-        return Objects.toString(exchange.getRequestHeaders().getFirst(name), "");
     }
 }

@@ -10,14 +10,23 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -64,7 +73,7 @@ class MonitorServerTest {
         for (final String origin : List.of("http://localhost:" + port, "http://localhost:1",
             "http://other.example:" + port, "http://10.42.0.7:" + port, "null")) {
             assertEquals(origin.equals("http://localhost:" + port),
-                Watched.ask(one.http(), "GET /state", LOCAL, "Origin: " + origin).contains("allow-origin"), origin);
+                Watched.ask(one.http(), "GET /state", LOCAL, "Origin: " + origin).contains("Allow-Origin"), origin);
         }
     }
 
@@ -79,6 +88,14 @@ class MonitorServerTest {
         assertTrue(addresses.acceptsHost("balsa-1.balsa:8400", List.of(member)));
         assertTrue(addresses.acceptsOrigin("https://balsa-1.balsa:8400", List.of(member)));
         assertFalse(addresses.acceptsOrigin("http://balsa-1.balsa:8400", List.of(member)));
+    }
+
+    @Test
+    void theServiceMayWithholdReadiness() {
+        try (Monitor monitor = Monitor.of(one.node()).unreadyWhen(() -> Optional.of("warming up")).start()) {
+            Watched.await(() -> monitor.health().equals(Health.notReady("warming up")));
+            assertTrue(one.monitor().health().ready());
+        }
     }
 
     @Test
@@ -112,7 +129,7 @@ class MonitorServerTest {
             stalled.release();
             return new LinkedBlockingQueue<Access.Verdict>().take();
         })) {
-            while (clients.size() < Exchanges.MOST) {
+            while (clients.size() < HttpPort.MOST) {
                 clients.add(Watched.connect(http));
                 clients.getLast().getOutputStream()
                     .write(("GET /metrics HTTP/1.1\r\n" + LOCAL + "\r\n\r\n").getBytes(UTF_8));
@@ -123,6 +140,68 @@ class MonitorServerTest {
             assertEquals(-1, clients.getFirst().getInputStream().read());
         } finally {
             CloseHelper.closeAll(clients);
+        }
+    }
+
+    @Test
+    void idleConnectionsMakeWayForAProbe() throws IOException {
+        final List<Socket> idle = new ArrayList<>();
+        try {
+            while (idle.size() < HttpPort.MOST + 10) {
+                idle.add(Watched.connect(one.http()));
+            }
+            assertEquals(200, status(one.http(), "GET /live", LOCAL));
+            assertEquals(-1, idle.getFirst().getInputStream().read());
+        } finally {
+            CloseHelper.closeAll(idle);
+        }
+    }
+
+    @Test
+    void aConnectionServesRequestsInTurnUntilOneHasABody() throws IOException {
+        try (Socket socket = Watched.connect(one.http())) {
+            socket.getOutputStream().write(String.join("\r\n\r\n", "HEAD /live HTTP/1.1", "GET /live HTTP/1.1",
+                "POST /live HTTP/1.1\r\ncontent-length: 22", "GET /live HTTP/1.1", "").getBytes(UTF_8));
+            assertEquals(List.of("HTTP/1.1 200 OK", "HTTP/1.1 200 OK", "live", "HTTP/1.1 405 Method Not Allowed"),
+                new String(socket.getInputStream().readAllBytes(), UTF_8).lines()
+                    .filter(line -> line.startsWith("HTTP") || line.equals("live")).toList());
+        }
+    }
+
+    @Test
+    void whatIsNoRequestIsRefused() throws IOException {
+        assertEquals(400, status(one.http(), "live", LOCAL));
+        assertEquals(400, status(one.http(), "\026\003\001", LOCAL));
+        assertEquals(400, status(one.http(), "GET /live", "no colon"));
+        assertEquals(400, status(one.http(), "GET /live", "Cookie: " + "x".repeat(Exchange.LONGEST_HEAD)));
+        assertEquals(200, status(one.http(), "GET /live", "Cookie: " + "x".repeat(Exchange.LONGEST_HEAD - 100)));
+    }
+
+    @Test
+    void aResponseHasADate() throws IOException {
+        assertTrue(Watched.ask(one.http(), "GET /live", LOCAL).lines()
+            .anyMatch(line -> line.matches("Date: \\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT")));
+    }
+
+    @Test
+    void tlsThatCannotWorkFailsTheStart() throws NoSuchAlgorithmException {
+        final SSLContext uninitialised = SSLContext.getInstance("TLS");
+        assertThrows(IllegalStateException.class,
+            () -> MonitorServer.open(HttpSettings.onPort(0), uninitialised::createSSLEngine));
+    }
+
+    @Test
+    void tlsThatFailsLaterIsLogged() throws IOException, NoSuchAlgorithmException, InterruptedException {
+        final Queue<SSLEngine> engines = new ArrayDeque<>(List.of(SSLContext.getDefault().createSSLEngine()));
+        final BlockingQueue<LogRecord> logged = new LinkedBlockingQueue<>();
+        final Logger log = Logger.getLogger(Monitor.class.getName());
+        log.setFilter(line -> !(line.getThrown() instanceof NoSuchElementException && logged.add(line)));
+        try (MonitorServer http = MonitorServer.open(HttpSettings.onPort(0), engines::remove);
+             Socket socket = Watched.connect(http)) {
+            assertEquals(-1, socket.getInputStream().read());
+            assertTrue(logged.take().getMessage().startsWith("an HTTP connection failed"));
+        } finally {
+            log.setFilter(null);
         }
     }
 

@@ -21,6 +21,7 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ class PageTest {
     }
 
     @Test
+    @Tag("slow")
     void oneLoginShowsAllMembersAndThePageOutlivesTheLeaderThatServedIt() throws IOException {
         final int port = FreePorts.neighbours(9);
         IntStream.range(0, 3).forEach(id -> nodes.add(Watched.start(id, 3, port, dir, MACHINE, true)));

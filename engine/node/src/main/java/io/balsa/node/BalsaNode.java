@@ -30,6 +30,7 @@ import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Threads;
 
 /**
@@ -49,12 +50,15 @@ public final class BalsaNode {
     private final SortedMap<Integer, Endpoint> members = new TreeMap<>();
     private final Path dir;
     private OptionalLong clusterId = OptionalLong.empty();
+    private String groupName = Storage.DEFAULT_GROUP_NAME;
     private boolean bootstrap;
     private boolean joining;
     private boolean rebuild;
     private Optional<Durability> durability = Optional.empty();
     private Optional<ClusterKey> clusterKey = Optional.empty();
     private MmapConfig log = MmapConfig.defaults();
+    private ThreadOptions loopThread = ThreadOptions.defaults();
+    private ThreadOptions logThread = ThreadOptions.defaults();
     private Consumer<RaftConfig.Builder> raftChange = defaults -> {};
     private Consumer<AeronConfig.Builder> networkChange = defaults -> {};
     private Consumer<RaftNode<?>> afterStart = node -> {};
@@ -89,7 +93,7 @@ public final class BalsaNode {
             .afterStart(node -> Elections.awaitLeader(List.of(node)));
     }
 
-    private static Endpoint endpoint(int member, String address) {
+    static Endpoint endpoint(int member, String address) {
         try {
             return Endpoint.parse(address);
         } catch (IllegalArgumentException e) {
@@ -100,14 +104,18 @@ public final class BalsaNode {
     /**
      * Names the group, equally on all members: members of two groups refuse each other's messages and directories.
      * By default the group is the one that the directory was formatted for, and {@code "balsa"} for a new directory.
+     * The member's threads and log lines begin with the name, as in {@code orders-0-loop}.
      */
     public BalsaNode cluster(String name) {
-        return clusterId(idOf(name));
+        clusterId(idOf(name));
+        groupName = name.replaceAll("\\p{Cntrl}", "?");
+        return this;
     }
 
     /** Names the group by its number, as {@link #cluster} does by a text. */
     public BalsaNode clusterId(long clusterId) {
         this.clusterId = OptionalLong.of(clusterId);
+        groupName = Storage.DEFAULT_GROUP_NAME;
         return this;
     }
 
@@ -123,9 +131,8 @@ public final class BalsaNode {
 
     /**
      * Says whether an empty directory belongs to a server that joins a running group under a new id. It is sent the log
-     * and votes once the group has made it a voter: see {@link io.balsa.raft.RaftNode#change}, to be asked of the
-     * leader. Name the group and its durability as well, and as {@code members} some of the present ones and this
-     * server.
+     * and votes once the group has made it a voter: see {@link io.balsa.raft.RaftNode#change}. Name the group and
+     * its durability as well, and as {@code members} some of the present ones and this server.
      */
     public BalsaNode joining(boolean joining) {
         this.joining = joining;
@@ -169,6 +176,22 @@ public final class BalsaNode {
         return this;
     }
 
+    /**
+     * Says who makes the loop's threads and how the loop waits, to pin it and to spin; by default it sleeps. A factory
+     * is asked for two threads: one is the loop, and the other sleeps until it takes the loop over from a slow call of
+     * the state machine.
+     */
+    public BalsaNode loopThread(ThreadOptions options) {
+        loopThread = Objects.requireNonNull(options, "options");
+        return this;
+    }
+
+    /** Says who makes the thread that writes and forces the log, and how it waits; by default it sleeps. */
+    public BalsaNode logThread(ThreadOptions options) {
+        logThread = Objects.requireNonNull(options, "options");
+        return this;
+    }
+
     /** Changes the defaults of {@link RaftConfig}, such as {@code raft -> raft.thrifty(true)}. The last call counts. */
     public BalsaNode raft(Consumer<RaftConfig.Builder> change) {
         raftChange = Objects.requireNonNull(change, "change");
@@ -209,6 +232,10 @@ public final class BalsaNode {
         }
     }
 
+    Path dir() {
+        return dir;
+    }
+
     /** Names what {@link #start} does last. If it throws, the member is closed. */
     BalsaNode afterStart(Consumer<RaftNode<?>> action) {
         afterStart = action;
@@ -222,7 +249,11 @@ public final class BalsaNode {
      * @throws RaftException            when a part cannot be opened: one line that says what to do
      */
     public OpenNode open() {
-        return Threads.uninterrupted(this::openAll);
+        try {
+            return Threads.uninterrupted(this::openAll);
+        } catch (OutOfMemoryError e) {
+            throw OpenNode.withoutMemory(groupName + "-" + id, e);
+        }
     }
 
     private OpenNode openAll() {
@@ -250,7 +281,7 @@ public final class BalsaNode {
         }
         final OpenNode.Preparation preparation =
             rebuild ? directory.rebuild() : directory.formatIfEmpty(standingOfNew());
-        final MmapStorage storage = MmapStorage.open(dir, log);
+        final MmapStorage storage = MmapStorage.open(dir, log, groupName, logThread);
         try {
             final NamedMembers named = NamedMembers.in(storage);
             final SortedMap<Integer, Endpoint> places = named.addTo(members, id);
@@ -262,9 +293,9 @@ public final class BalsaNode {
             if (named.isEmpty() && storage.identity().standing() != Storage.Standing.JOINING) {
                 storage.requireFounders(places.keySet());
             }
-            final AeronTransport transport =
-                AeronTransport.open(networkConfig(storage.identity().clusterId(), places));
-            return new OpenNode(raft, storage, transport, preparation, places);
+            final AeronTransport transport = AeronTransport.open(networkConfig(storage.identity().clusterId(), places),
+                storage.groupName() + "-" + id);
+            return new OpenNode(raft, storage, transport, preparation, places, loopThread);
         } catch (RuntimeException | Error e) {
             try {
                 storage.close();
@@ -303,7 +334,7 @@ public final class BalsaNode {
     }
 
     /** Stands in every directory that was formatted for the name: it must stay as it is. */
-    private static long idOf(String name) {
+    static long idOf(String name) {
         try {
             final MessageDigest digest = MessageDigest.getInstance("SHA-256");
             return ByteBuffer.wrap(digest.digest(name.getBytes(StandardCharsets.UTF_8))).getLong();

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 
 /** Waits for members of this JVM to elect a leader. */
@@ -19,7 +19,7 @@ final class Elections {
     private Elections() {
     }
 
-    /** Returns the id of the leader, once all these members follow it at the newest level. */
+    /** Returns the id of the leader, once all these members follow it and a new group has left level 1. */
     static int awaitLeader(Collection<RaftNode<?>> nodes) {
         final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -45,6 +45,7 @@ final class Elections {
 
     private static boolean follows(RaftStatus member, RaftStatus leader) {
         return member.removed() || member.leaderId() == leader.nodeId() && member.term() == leader.term()
-            && member.members().membership().level() == Membership.NEWEST_LEVEL;
+            && member.members().membership().level() >= Levels.MEMBERS
+            && member.commitIndex() >= member.members().index();
     }
 }

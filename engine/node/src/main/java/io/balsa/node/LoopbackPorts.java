@@ -14,7 +14,7 @@ import io.balsa.raft.spi.RaftException;
 final class LoopbackPorts {
     private static final String HOST = "127.0.0.1";
     private static final int LOWEST = 10_000;
-    private static final int PAIRS = 11_000;
+    private static final int PAIRS = 4_500;
     /** Rises, so that a stopped member's ports stay its own within this JVM. */
     private static final AtomicInteger NEXT_PAIR = new AtomicInteger(ThreadLocalRandom.current().nextInt(PAIRS));
 

@@ -10,9 +10,11 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.WriterChoice;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Threads;
 
 /**
@@ -36,16 +38,18 @@ public final class OpenNode implements AutoCloseable {
     private final MmapStorage storage;
     private final AeronTransport transport;
     private final Preparation preparation;
+    private final ThreadOptions loopThread;
     private RaftConfig config;
     private boolean done;
 
     OpenNode(RaftConfig config, MmapStorage storage, AeronTransport transport, Preparation preparation,
-             SortedMap<Integer, Endpoint> places) {
+             SortedMap<Integer, Endpoint> places, ThreadOptions loopThread) {
         this.config = config;
         this.storage = storage;
         this.transport = transport;
         this.preparation = preparation;
         this.places = places;
+        this.loopThread = loopThread;
     }
 
     /** What is in the directory, and whose it is. Belongs to the member once that is started. */
@@ -88,11 +92,22 @@ public final class OpenNode implements AutoCloseable {
             throw new IllegalStateException("node " + config.nodeId() + " was started or closed before; open it again");
         }
         done = true;
-        final RaftNode<R> node = RaftNode.start(config, storage, transport, machine);
+        final String name = storage.groupName() + "-" + config.nodeId();
+        final RaftNode<R> node;
+        try {
+            node = RaftNode.start(config, storage, transport, machine, loopThread);
+        } catch (OutOfMemoryError e) {
+            throw withoutMemory(name, e);
+        }
         final WriterChoice choice = storage.writerChoice();
-        LOGGER.log(System.Logger.Level.INFO, "node " + config.nodeId() + " uses the log writer '"
+        LOGGER.log(System.Logger.Level.INFO, name + ": uses the log writer '"
             + choice.writer().name().toLowerCase(Locale.ROOT) + "', because " + choice.reason());
         return node;
+    }
+
+    static RaftException withoutMemory(String name, OutOfMemoryError error) {
+        return new RaftException(name + " cannot start: this process is out of memory (" + error.getMessage() + "); "
+            + BufferGrowth.remedy(error) + ", or start fewer members in it", error);
     }
 
     /** Closes what was opened, unless the member was started. */

@@ -29,6 +29,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -85,7 +86,8 @@ final class BalsaNodeTest {
             nodes.forEach(RaftNode::close);
             nodes.clear();
             members.keySet().forEach(id -> nodes.add(founder(id, members)));
-            await("level 2", () -> nodes.getFirst().status().members().membership().level() == 2);
+            await("the newest level",
+                () -> nodes.getFirst().status().members().membership().level() == Levels.newest());
         } finally {
             nodes.forEach(RaftNode::close);
         }
@@ -190,7 +192,7 @@ final class BalsaNodeTest {
             logger.setFilter(null);
         }
         assertEquals(List.of(false, true, false),
-            lines.stream().map("node 0 uses the log writer 'calls', because it is configured"::equals).toList());
+            lines.stream().map("balsa-0: uses the log writer 'calls', because it is configured"::equals).toList());
     }
 
     @Test

@@ -12,9 +12,9 @@ final class Loopback {
     private Loopback() {
     }
 
-    /** Linux takes all of 127.0.0.0/8 for this host, and a process id has 22 bits. */
+    /** Linux takes all of 127.0.0.0/8 for this host, and a process id has 22 bits. The JDK refuses *.255. */
     private static String hostOf(long pid) {
-        return "127." + (1 + (pid >> 16)) + "." + (pid >> 8 & 0xFF) + "." + (pid & 0xFF);
+        return "127." + (1 + (pid >> 15)) + "." + (pid >> 7 & 0xFF) + "." + (1 + (pid & 0x7F));
     }
 
     /** Members 0, 1 and so on, each at two ports that were not given before. */

@@ -46,15 +46,16 @@ final class TimedNodesTest {
     private final List<Alarm> machines = new ArrayList<>();
     private volatile long clock = START;
 
-    /** The replicated state: the time, the timer, how often it has rung, and at which entry it did so last. */
-    private record State(long now, long due, long rings, long rungIndex) {
+    /** The replicated state: the time, the date, the timer, how often it has rung, and at which entry last. */
+    private record State(long now, long date, long due, long rings, long rungIndex) {
     }
 
-    /** A command sets the timer to the next full hour, once the group knows a time. */
+    /** A command sets the timer to the next full hour of the calendar, once the group knows a time. */
     private final class Alarm implements StateMachine<Long>, Timed {
         private final long clockError;
-        private volatile State state = new State(0, NEVER, 0, 0);
+        private volatile State state = new State(0, 0, NEVER, 0, 0);
         private volatile boolean restored;
+        private long toldDate;
 
         Alarm(long clockError) {
             this.clockError = clockError;
@@ -63,16 +64,32 @@ final class TimedNodesTest {
         @Override
         public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
             final State old = state;
-            state = new State(old.now, old.now == 0 ? NEVER : (old.now / HOUR + 1) * HOUR, old.rings, old.rungIndex);
+            state = new State(old.now, old.date, old.now == 0 ? NEVER : START + (old.rings + 1) * HOUR, old.rings,
+                old.rungIndex);
             return old.now;
+        }
+
+        @Override
+        public boolean countsLifetimes() {
+            return true;
+        }
+
+        @Override
+        public void onDate(long millis) {
+            toldDate = millis;
+        }
+
+        @Override
+        public long date() {
+            return state.date;
         }
 
         @Override
         public void onTime(long index, long millis) {
             final State old = state;
             assertTrue(millis > old.now, "the time rises");
-            state = millis >= old.due ? new State(millis, NEVER, old.rings + 1, index)
-                : new State(millis, old.due, old.rings, old.rungIndex);
+            state = toldDate >= old.due ? new State(millis, toldDate, NEVER, old.rings + 1, index)
+                : new State(millis, toldDate, old.due, old.rings, old.rungIndex);
         }
 
         @Override
@@ -82,7 +99,7 @@ final class TimedNodesTest {
 
         @Override
         public long wakeAt() {
-            return state.due;
+            return state.due == NEVER ? NEVER : state.now + state.due - state.date;
         }
 
         @Override
@@ -93,14 +110,14 @@ final class TimedNodesTest {
         @Override
         public Optional<View> freeze() {
             final State frozen = state;
-            return Optional.of(out -> out.write(ByteBuffer.allocate(4 * Long.BYTES).putLong(frozen.now)
-                .putLong(frozen.due).putLong(frozen.rings).putLong(frozen.rungIndex).array()));
+            return Optional.of(out -> out.write(ByteBuffer.allocate(5 * Long.BYTES).putLong(frozen.now)
+                .putLong(frozen.date).putLong(frozen.due).putLong(frozen.rings).putLong(frozen.rungIndex).array()));
         }
 
         @Override
         public void restore(InputStream snapshot) throws IOException {
             final DataInputStream in = new DataInputStream(snapshot);
-            state = new State(in.readLong(), in.readLong(), in.readLong(), in.readLong());
+            state = new State(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
             restored = true;
         }
     }
@@ -153,7 +170,9 @@ final class TimedNodesTest {
         closeAll();
         clock = START - YEAR;
         startAll(false);
-        assertEquals(before, agreedState());
+        final State after = agreedState();
+        assertEquals(new State(after.now, after.date, before.due, before.rings, before.rungIndex), after);
+        assertTrue(after.now >= before.now, after::toString);
         machines.forEach(machine -> assertEquals(fromSnapshot, machine.restored));
     }
 
@@ -162,8 +181,8 @@ final class TimedNodesTest {
         clock = START + hour * HOUR;
         await("ring " + hour, () -> machines.stream().allMatch(machine -> machine.state.rings >= hour));
         final State state = agreedState();
-        assertEquals(new State(state.now, Timed.NEVER, hour, state.rungIndex), state);
-        assertTrue(state.now >= clock && state.now < clock + 1_000, state::toString);
+        assertEquals(new State(state.now, state.date, Timed.NEVER, hour, state.rungIndex), state);
+        assertTrue(state.date >= clock && state.date < clock + 1_000, state::toString);
     }
 
     /** Returns when it is due. While the clocks stand, a command that runs twice sets the same timer. */

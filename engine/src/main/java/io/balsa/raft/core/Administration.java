@@ -2,7 +2,10 @@ package io.balsa.raft.core;
 
 /** Takes from an operator what only a leader does: another configuration (thesis §4), another leader (§3.10). */
 public final class Administration {
-    /** {@link #change}: the change before this one is not complete, or this leader has not committed anything yet. */
+    /**
+     * {@link #change}: ask again in the next cycle. The change before this one is not complete, this leader has not
+     * committed anything yet, or it waits for the voters to answer.
+     */
     public static final long NOT_NOW = -2;
     /** {@link #change}: no majority of those that would decide then is there. */
     public static final long AT_RISK = -3;

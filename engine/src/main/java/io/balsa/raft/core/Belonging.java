@@ -43,6 +43,56 @@ public final class Belonging {
         group.onRemoved();
     }
 
+    /** Learns that the group was founded before, by other directories. This server takes no part from here on. */
+    public void onSecondFounding() {
+        group.onSecondFounding();
+    }
+
+    /** Whether this directory has turned out to hold a second founding of its group. */
+    public boolean isSecondFounding() {
+        return group.isSecondFounding();
+    }
+
+    /** Whether this server has proof that its directory was removed, replaced or founded a second time. */
+    public boolean isOut() {
+        return group.isOut();
+    }
+
+    /** Whether a configuration of this log has named this directory. */
+    public boolean wasNamed() {
+        return group.wasNamed();
+    }
+
+    /** Whether the entry that puts this directory in the place of another one may still be truncated. */
+    public boolean isNamingOpen() {
+        return group.isNamingOpen();
+    }
+
+    /** Whether the storage must say that this entry is committed, since a crash takes the commit index. */
+    public boolean isNamingToBeKept() {
+        return group.isNamingToBeKept();
+    }
+
+    /** Learns whether the storage says so. */
+    public void onNamingKept(boolean isKept) {
+        group.onNamingKept(isKept);
+    }
+
+    /** Learns that this directory founded its group as the only member, which a compacted log does not show. */
+    public void onFoundedAlone() {
+        group.onFoundedAlone();
+    }
+
+    /** Whether a directory of another server has belonged to this founding, or a compaction may hide that. */
+    public boolean mayHaveGrown() {
+        return group.mayHaveGrown();
+    }
+
+    /** Whether the log gives this server's id to another directory, and has never named this one. */
+    public boolean awaitsNaming() {
+        return group.awaitsNaming();
+    }
+
     /** Whether a member has said so since a leader called this server. */
     public boolean wasRemoved() {
         return group.wasRemoved();
@@ -58,6 +108,11 @@ public final class Belonging {
         if (row >= 0) {
             leadership.onNewcomer(row, storeId);
         }
+    }
+
+    /** The peer in this row of {@link Rows} greets from another directory than before. */
+    public void onOtherDirectory(int row) {
+        leadership.onOtherDirectory(row);
     }
 
     /**

@@ -44,6 +44,50 @@ public final class Configurations {
         return entries.get(placeOf(index)).index;
     }
 
+    /**
+     * Returns the index of the newest one that is known to be committed. A leader appends one only when the one before
+     * is, which a server that has just started knows without a commit index.
+     */
+    public long committedIndex(long commitIndex) {
+        return entries.get(Math.max(placeOf(commitIndex), entries.size() - 2)).index;
+    }
+
+    /** Whether some of these names this directory as that server's. */
+    public boolean nameStore(int server, long storeId) {
+        for (final At entry : entries) {
+            if (entry.configuration.knowsStoreOf(server) && entry.configuration.isStoreOf(server, storeId)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether some of these names a directory of any other server: the founding has grown beyond this one. */
+    boolean nameStoreBeside(int server) {
+        for (final At entry : entries) {
+            if (namesStoreBeside(entry.configuration, server)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean namesStoreBeside(Configuration one, int server) {
+        for (final int[] servers : List.of(one.voters(), one.outgoing(), one.next(), one.learners())) {
+            for (final int other : servers) {
+                if (other != server && one.knowsStoreOf(other)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether these are all that there have been: only that of a founding or a restore names no directory. */
+    boolean beginWithFounders() {
+        return !namesStoreBeside(entries.getFirst().configuration, RaftState.NOBODY);
+    }
+
     private int placeOf(long index) {
         int i = entries.size() - 1;
         while (i > 0 && entries.get(i).index > index) {
@@ -62,7 +106,7 @@ public final class Configurations {
         return false;
     }
 
-    private static boolean names(Configuration configuration, int server) {
+    static boolean names(Configuration configuration, int server) {
         return contains(configuration.voters(), server) || contains(configuration.outgoing(), server)
             || contains(configuration.next(), server) || contains(configuration.learners(), server);
     }

@@ -94,6 +94,11 @@ final class Election implements Rows.Table {
         return state.is(Role.LEADER) || nowNs - heardFromLeaderNs < timeoutNs;
     }
 
+    /** When a server that does not campaign gives up on a silent leader: no voter waits longer. */
+    long leaderIsGoneNs() {
+        return heardFromLeaderNs + 2 * timeoutNs;
+    }
+
     /** As of the beginning of this cycle. */
     boolean leaderIsAliveNow() {
         return leaderIsAlive(cycleNs);

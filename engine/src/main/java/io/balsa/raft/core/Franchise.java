@@ -158,14 +158,14 @@ final class Franchise {
             if (!asksToBeNamed) {
                 complete();
             }
-        } else if (state.voter && !group.isOwnStore(storeId) && readmission.isDueToReplace(confirmedIndex, heldIndex)) {
+        } else if (state.voter && group.awaitsNaming() && readmission.isDueToReplace(confirmedIndex, heldIndex)) {
             askToBeNamed();
         }
     }
 
     /**
      * Asks that this directory count in place of the one that the group knows. The entry that named it was truncated,
-     * or it was wiped and founded again; the other one may have voted in this term.
+     * or it was made empty as a voter's; the other one may have voted in this term. A replaced directory never asks.
      */
     private void askToBeNamed() {
         if (state.votedFor == RaftState.NOBODY) {

@@ -15,9 +15,20 @@ final class Group {
     private long memberRows;
     private boolean settled;
     private boolean removed;
+    private boolean secondFounding;
+    private boolean foundedAlone;
+    private final long storeId;
+    /** Whether a configuration of this log has named this directory. */
+    private boolean wasNamed;
+    /** Whether the storage says that its naming is committed. That ends when the id goes to another directory. */
+    private boolean isNamingKept;
+    /** What the newest one says of this server's id. */
+    private boolean lacksSelf;
+    private boolean namesAnother;
 
     Group(RaftState state, Rows rows, Peers peers, Electorate electorate, Configurations configurations,
-          Effects effects) {
+          Effects effects, long storeId) {
+        this.storeId = storeId;
         this.state = state;
         this.rows = rows;
         this.peers = peers;
@@ -38,6 +49,7 @@ final class Group {
     void truncateFrom(long index) {
         if (configurations.newestIndex() >= index) {
             configurations.truncateFrom(index);
+            wasNamed = false;
             change();
         }
     }
@@ -51,6 +63,7 @@ final class Group {
     void resetTo(long index, Configuration configuration) {
         // Under any other index, another leader may have written another one.
         final boolean isThatOfTheFounders = index == 0 && configurations.newestIndex() == 0;
+        wasNamed &= !isNamingOpen();
         configurations.resetTo(index, configuration);
         if (!isThatOfTheFounders) {
             change();
@@ -58,7 +71,7 @@ final class Group {
     }
 
     private void change() {
-        removed = false;
+        removed = secondFounding;
         count();
         effects.configured(configurations.newestIndex(), newest());
     }
@@ -71,6 +84,10 @@ final class Group {
         memberRows = (voters | outgoing | rowsOf(newest.next()) | rowsOf(newest.learners())) & ~Electorate.SELF;
         peers.followerRows |= memberRows;
         settled = newest.next().length == 0 && newest.outgoing().length == 0;
+        wasNamed |= configurations.nameStore(state.selfId, storeId);
+        lacksSelf = newestIndex() > 0 && !Configurations.names(newest, state.selfId);
+        namesAnother = !newest.isStoreOf(state.selfId, storeId);
+        isNamingKept &= !namesAnother;
     }
 
     private long rowsOf(int... servers) {
@@ -146,9 +163,65 @@ final class Group {
         return removed;
     }
 
+    /** The group was there before this directory founded it. Nothing takes that back: the logs share no history. */
+    void onSecondFounding() {
+        secondFounding = true;
+        removed = true;
+    }
+
+    boolean isSecondFounding() {
+        return secondFounding;
+    }
+
+    boolean wasNamed() {
+        return wasNamed;
+    }
+
+    /** Whether the entry that puts this directory in the place of another one may still be truncated. */
+    boolean isNamingOpen() {
+        return !isNamingKept && isNamingOpenAt(state.commitIndex);
+    }
+
+    private boolean isNamingOpenAt(long commitIndex) {
+        return !namesAnother
+            && !configurations.at(configurations.committedIndex(commitIndex)).isStoreOf(state.selfId, storeId);
+    }
+
+    /** Whether the storage must say that this entry is committed, since a crash takes the commit index. */
+    boolean isNamingToBeKept() {
+        return isNamingKept || (isNamingOpenAt(0) && !isNamingOpenAt(state.commitIndex));
+    }
+
+    void onNamingKept(boolean isKept) {
+        isNamingKept = isKept && !namesAnother;
+    }
+
+    void onFoundedAlone() {
+        foundedAlone = true;
+    }
+
+    /** Whether a directory of another server has belonged to this founding, or a compaction may hide that. */
+    boolean mayHaveGrown() {
+        return configurations.nameStoreBeside(state.selfId) || !(foundedAlone || configurations.beginWithFounders());
+    }
+
+    /** Whether the log gives this server's id to another directory, and has never named this one. */
+    boolean awaitsNaming() {
+        return namesAnother && !wasNamed;
+    }
+
+    /**
+     * Whether this directory is out, by a member's word or by its own log. A new directory passes configurations from
+     * before its time while it catches up; they prove nothing.
+     */
+    boolean isOut() {
+        return removed || (isCommitted()
+            && (lacksSelf ? wasNamed || state.voter : namesAnother && wasNamed && state.voter));
+    }
+
     /** A leader calls this server: it is sent whatever it lacks. */
     void onCalled() {
-        removed = false;
+        removed = secondFounding;
     }
 
     /** Whether what is promised from this directory counts for this server. */

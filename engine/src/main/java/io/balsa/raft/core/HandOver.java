@@ -2,9 +2,9 @@ package io.balsa.raft.core;
 
 /**
  * How a leader has another server take its place without a pause for anybody (thesis §3.10). Commands go on until that
- * one keeps pace. Then they are refused, for an election timeout at most, until it has the whole log and this server
- * has answered all that is in it; then it is told to campaign at once. If it does not win within another timeout, this
- * leader takes commands again. All of it ends with the leadership.
+ * one keeps pace and can serve at once. Then they are refused, for an election timeout at most, until it has the whole
+ * log and this server has answered all that is in it; then it is told to campaign at once. If it does not win within
+ * another timeout, this leader takes commands again. All of it ends with the leadership.
  */
 final class HandOver {
     private enum Step {
@@ -22,6 +22,10 @@ final class HandOver {
     private final long heartbeatNs;
     private Step step = Step.NONE;
     private int target;
+    private boolean isAnybody;
+    private long begunNs;
+    /** What was committed when the hand-over began. */
+    private long neededIndex;
     private long deadlineNs;
     private long repeatNs;
 
@@ -51,7 +55,10 @@ final class HandOver {
      */
     boolean begin(int server, long nowNs) {
         if (step == Step.NONE) {
-            target = server == RaftState.NOBODY ? best(nowNs) : rows.rowOf(server);
+            isAnybody = server == RaftState.NOBODY;
+            begunNs = nowNs;
+            neededIndex = state.commitIndex;
+            target = isAnybody ? best(nowNs) : rows.rowOf(server);
             if (target < 0 || !mayLead(target)) {
                 return false;
             }
@@ -61,17 +68,30 @@ final class HandOver {
         return server == RaftState.NOBODY || server == rows.id(target);
     }
 
-    /** The voter that has most of the log, of those that were heard just now and have room on their disks. */
+    /**
+     * Returns the voter with most of the log, of those heard within an election timeout; one that can serve comes
+     * first. A shorter time would leave nobody after a pause of the leader.
+     */
     private int best(long nowNs) {
         int best = -1;
         for (long rest = electorate.others(); rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
-            if (mayLead(row) && nowNs - peers.heardNs[row] < 2 * heartbeatNs && !peers.full[row]
-                && (best < 0 || peers.matchIndex[row] > peers.matchIndex[best])) {
+            if (mayLead(row) && nowNs - peers.heardNs[row] < timeoutNs && !peers.full[row]
+                && (best < 0 || isBetter(row, best))) {
                 best = row;
             }
         }
         return best;
+    }
+
+    private boolean isBetter(int row, int other) {
+        return canServe(row) == canServe(other) ? peers.matchIndex[row] > peers.matchIndex[other] : canServe(row);
+    }
+
+    /** Whether it has answered since the hand-over began, has room, and is not still restoring or applying. */
+    private boolean canServe(int row) {
+        return peers.heardNs[row] > begunNs && !peers.full[row] && peers.matchIndex[row] >= neededIndex
+            && peers.appliedIndex[row] >= neededIndex;
     }
 
     private boolean mayLead(int row) {
@@ -97,8 +117,12 @@ final class HandOver {
             step = Step.NONE;
             return;
         }
+        if (step == Step.WAITING && isAnybody && !canServe(target)) {
+            final int other = best(nowNs);
+            target = other >= 0 && canServe(other) ? other : target;
+        }
         catchUp.follow(target, nowNs);
-        if (step == Step.WAITING && catchUp.isClose(target, nowNs)) {
+        if (step == Step.WAITING && canServe(target) && catchUp.isClose(target, nowNs)) {
             step = Step.DRAINING;
             deadlineNs = nowNs + timeoutNs;
         }

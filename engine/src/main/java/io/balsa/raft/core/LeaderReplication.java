@@ -85,7 +85,7 @@ final class LeaderReplication {
         if (!peers.streaming[row]) {
             return Math.max(retryNs, probeDueNs(row));
         }
-        if (peers.nextIndex[row] <= log.lastIndex()) {
+        if (peers.nextIndex[row] <= log.lastIndex() || peers.awaitsWordOf(row, state.commitIndex)) {
             return retryNs; // the transport took no more
         }
         return peers.nextIndex[row] - 1 > peers.matchIndex[row]
@@ -141,6 +141,12 @@ final class LeaderReplication {
             if (send(row, round, peers.nextIndex[row] - 1) >= 0) {
                 peers.sentNs[row] = nowNs;
             }
+        } else if (peers.awaitsWordOf(row, state.commitIndex)) {
+            // Unlike a heartbeat, an empty message stays behind the entries, so it need not wait for their answer.
+            if (send(row, round, peers.nextIndex[row] - 1) == Effects.NOT_CONNECTED) {
+                // Heartbeats tell it when it is back. Trying until then would keep an idle leader awake.
+                peers.toldIndex[row] = Math.min(state.commitIndex, peers.nextIndex[row] - 1);
+            }
         }
     }
 
@@ -173,8 +179,10 @@ final class LeaderReplication {
 
     private long send(int row, long round, long lastIndex) {
         final long prevLogIndex = peers.nextIndex[row] - 1;
-        return effects.sendAppendEntries(peers.id(row), state.currentTerm, round, prevLogIndex,
+        final long last = effects.sendAppendEntries(peers.id(row), state.currentTerm, round, prevLogIndex,
             log.termAt(prevLogIndex), state.commitIndex, peers.matchIndex[row], lastIndex);
+        peers.toldIndex[row] = Math.max(peers.toldIndex[row], Math.min(state.commitIndex, last));
+        return last;
     }
 
     /**

@@ -34,7 +34,7 @@ final class Leadership {
         rounds = new Rounds(rows, peers, electorate, settings.electionTimeoutNs());
         catchUp = new CatchUp(log, rows, peers, settings.electionTimeoutNs());
         reconfiguration = new Reconfiguration(state, log, rows, peers, electorate, group, rounds, catchUp, effects,
-            settings.electionTimeoutNs());
+            settings);
         handOver = new HandOver(state, log, rows, peers, electorate, catchUp, effects, settings);
     }
 
@@ -123,6 +123,10 @@ final class Leadership {
     /** As {@link Reconfiguration#onNewcomer}. */
     void onNewcomer(int row, long storeId) {
         reconfiguration.onNewcomer(row, storeId);
+    }
+
+    void onOtherDirectory(int row) {
+        reconfiguration.onOtherDirectory(row);
     }
 
     /** Whether this leader may append a configuration now. */

@@ -79,8 +79,8 @@ public final class LogTerms {
         return persistedIndex;
     }
 
-    /** Whether this entry is known here: the base or a later one. */
-    boolean holds(long index, long term) {
+    /** Whether the log has this entry, or begins right after it. */
+    public boolean holds(long index, long term) {
         return index >= baseIndex() && index <= lastIndex && termAt(index) == term;
     }
 

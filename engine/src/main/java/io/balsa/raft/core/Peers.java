@@ -22,6 +22,8 @@ final class Peers implements Rows.Table {
     final long[] lossIndex = new long[Rows.MAX];
     /** True for a server that said its disk takes no more entries. */
     final boolean[] full = new boolean[Rows.MAX];
+    /** How far it has applied, by its newest answer; {@link Long#MAX_VALUE} where it does not tell. */
+    final long[] appliedIndex = new long[Rows.MAX];
     /** While probing: the {@code verifiedIndex} from which on an answer says that the probe was received and taken. */
     final long[] probedIndex = new long[Rows.MAX];
     /** While probing: whether the transport has taken the whole probe, so that another one would be a repeat. */
@@ -37,6 +39,9 @@ final class Peers implements Rows.Table {
     final long[] heardNs = new long[Rows.MAX];
     /** When it was last heard to have made more of our log durable. */
     final long[] advancedNs = new long[Rows.MAX];
+    /** The last entry whose commit its callers wait for, and up to where it needs no word of a commit. */
+    final long[] awaitedIndex = new long[Rows.MAX];
+    final long[] toldIndex = new long[Rows.MAX];
 
     Peers(Rows rows) {
         this.rows = rows;
@@ -52,6 +57,7 @@ final class Peers implements Rows.Table {
         counts[row] = false;
         lossIndex[row] = NOT_SAID;
         full[row] = false;
+        appliedIndex[row] = Long.MAX_VALUE;
         probedIndex[row] = 0;
         probeIsOut[row] = false;
         roundTripNs[row] = 0;
@@ -60,6 +66,8 @@ final class Peers implements Rows.Table {
         heartbeatNs[row] = 0;
         heardNs[row] = 0;
         advancedNs[row] = 0;
+        awaitedIndex[row] = 0;
+        toldIndex[row] = 0;
     }
 
     /** The rows up to the last one in use; see {@link #isFollower}. */
@@ -96,6 +104,8 @@ final class Peers implements Rows.Table {
         Arrays.fill(heartbeatNs, nowNs);
         Arrays.fill(heardNs, nowNs);
         Arrays.fill(advancedNs, longAgoNs);
+        Arrays.fill(awaitedIndex, 0);
+        Arrays.fill(toldIndex, 0);
     }
 
     /** Begins with one that has come since this leader was elected, as Figure 2 says. */
@@ -115,6 +125,19 @@ final class Peers implements Rows.Table {
         probedIndex[row] = nextIndex[row];
         probeIsOut[row] = false;
         sentNs[row] = longAgoNs;
+    }
+
+    /** Notes that a caller over there waits for the commit of this entry, which is the newest. */
+    void awaitCommit(int row, long index) {
+        if (toldIndex[row] >= awaitedIndex[row]) {
+            toldIndex[row] = index - 1;
+        }
+        awaitedIndex[row] = index;
+    }
+
+    /** Whether a message behind the entries sent so far would tell it of a commit that its callers wait for. */
+    boolean awaitsWordOf(int row, long commitIndex) {
+        return toldIndex[row] < awaitedIndex[row] && toldIndex[row] < Math.min(commitIndex, nextIndex[row] - 1);
     }
 
     void streamFrom(int row, long index) {

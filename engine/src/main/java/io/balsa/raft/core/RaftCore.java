@@ -54,7 +54,7 @@ public final class RaftCore {
      * @param configurations       as the log and the snapshot before it say them; the core goes on with it
      * @param currentTerm,votedFor as they were last persisted
      * @param log                  as it was recovered
-     * @param snapshotIndex        the entry up to which a durable snapshot stands for the log, 0 if there is none
+     * @param snapshotIndex        the last entry known to be committed, at least that of the newest durable snapshot
      */
     public RaftCore(Settings settings, Rows rows, Configurations configurations, long currentTerm, int votedFor,
                     LogTerms log, long snapshotIndex, Effects effects, RandomGenerator random, long nowNs) {
@@ -72,7 +72,7 @@ public final class RaftCore {
         peers = new Peers(rows);
         electorate = new Electorate();
         founders = founders(settings);
-        group = new Group(state, rows, peers, electorate, configurations, effects);
+        group = new Group(state, rows, peers, electorate, configurations, effects, settings.storeId());
         election = new Election(state, log, rows, electorate, effects, random, settings, nowNs);
         franchise = new Franchise(state, log, rows, electorate, group, effects, settings);
         follower = new FollowerReplication(state, log, group, effects);
@@ -104,6 +104,9 @@ public final class RaftCore {
         begin();
         ownDisk.look(nowNs);
         franchise.look();
+        if (group.wasRemoved() && !state.is(Role.FOLLOWER) && (electorate.namesSelf() || !group.isCommitted())) {
+            roles.stepDown(nowNs); // a leader that has committed its own removal hands over first
+        }
         if (state.is(Role.LEADER) && leadership.isOver(nowNs)) {
             roles.stepDown(nowNs);
         }
@@ -116,6 +119,9 @@ public final class RaftCore {
             if (mayLead() && election.isDue(nowNs - ownDisk.handicapNs(nowNs))) {
                 roles.campaign(nowNs);
             }
+            if (nowNs >= forgetsLeaderNs()) {
+                roles.forgetLeader();
+            }
         }
         end();
     }
@@ -125,7 +131,12 @@ public final class RaftCore {
         if (state.is(Role.LEADER)) {
             return leadership.dueNs(nowNs);
         }
-        return mayLead() ? election.deadlineNs() + ownDisk.handicapNs(nowNs) : Long.MAX_VALUE;
+        return mayLead() ? election.deadlineNs() + ownDisk.handicapNs(nowNs) : forgetsLeaderNs();
+    }
+
+    private long forgetsLeaderNs() {
+        return state.is(Role.FOLLOWER) && state.leaderId != RaftState.NOBODY && (!mayLead() || group.awaitsNaming())
+            ? election.leaderIsGoneNs() : Long.MAX_VALUE;
     }
 
     private boolean mayLead() {
@@ -160,6 +171,11 @@ public final class RaftCore {
         }
     }
 
+    /** Takes how far the peer in this row of {@link Rows} has applied; {@link Long#MAX_VALUE} if it does not tell. */
+    public void onPeerApplied(int row, long appliedIndex) {
+        peers.appliedIndex[row] = appliedIndex;
+    }
+
     /** Takes the measured round trip to the peer in this row of {@link Rows}. A leader's timers allow for it. */
     public void onRoundTrip(int row, long roundTripNs) {
         peers.roundTripNs[row] = roundTripNs;
@@ -184,6 +200,14 @@ public final class RaftCore {
      */
     public long propose() {
         return state.is(Role.LEADER) ? leadership.propose() : NOT_LEADER;
+    }
+
+    /** Has this follower told at once when the entry that was proposed last is committed. */
+    public void announceCommitTo(int server) {
+        final int row = rows.rowOf(server);
+        if (row >= 0) {
+            peers.awaitCommit(row, log.lastIndex());
+        }
     }
 
     /** Whether this server leads and takes commands; not while another one is about to lead. */
@@ -256,6 +280,9 @@ public final class RaftCore {
     /** AppendEntries RPC; without entries, a heartbeat. */
     public void onAppendEntries(int from, long term, long round, long prevLogIndex, long prevLogTerm,
                                 long leaderCommit, EntryBatch entries, long nowNs) {
+        if (isOfAnotherFounding(term)) {
+            return;
+        }
         begin();
         roles.adoptTermIfNewer(term, nowNs);
         if (term < state.currentTerm) {
@@ -270,6 +297,18 @@ public final class RaftCore {
             }
         }
         end();
+    }
+
+    /**
+     * In one history no leader follows the only voter without its vote, so this one leads another history. A founding
+     * that has never grown takes that for the earlier one.
+     */
+    private boolean isOfAnotherFounding(long leadersTerm) {
+        final boolean isForeign = state.is(Role.LEADER) && leadersTerm >= state.currentTerm && electorate.others() == 0;
+        if (isForeign && !group.mayHaveGrown()) {
+            group.onSecondFounding();
+        }
+        return isForeign || group.isSecondFounding();
     }
 
     /** AppendEntries RPC, results: success. */
@@ -300,6 +339,9 @@ public final class RaftCore {
      * @return whether its sender leads the present term; the bytes of any other are not to be touched
      */
     public boolean onInstallSnapshot(int from, long term, long nowNs) {
+        if (isOfAnotherFounding(term)) {
+            return false;
+        }
         begin();
         roles.adoptTermIfNewer(term, nowNs);
         final boolean leads = term == state.currentTerm; // step 1

@@ -14,7 +14,7 @@ import java.util.Arrays;
  * </pre>
  *
  * {@link CatchUp} says who is close. One that lost what it promised earlier is not, however quick it is: it could not
- * vote.
+ * vote. {@link RollCall} says whether both majorities are there.
  */
 final class Reconfiguration implements Rows.Table {
     private final RaftState state;
@@ -25,6 +25,7 @@ final class Reconfiguration implements Rows.Table {
     private final Group group;
     private final Rounds rounds;
     private final CatchUp catchUp;
+    private final RollCall rollCall;
     private final Effects effects;
     private final long timeoutNs;
 
@@ -36,7 +37,7 @@ final class Reconfiguration implements Rows.Table {
     private boolean hadNoRoom;
 
     Reconfiguration(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, Group group,
-                    Rounds rounds, CatchUp catchUp, Effects effects, long timeoutNs) {
+                    Rounds rounds, CatchUp catchUp, Effects effects, Settings settings) {
         this.state = state;
         this.log = log;
         this.rows = rows;
@@ -46,7 +47,8 @@ final class Reconfiguration implements Rows.Table {
         this.rounds = rounds;
         this.catchUp = catchUp;
         this.effects = effects;
-        this.timeoutNs = timeoutNs;
+        timeoutNs = settings.electionTimeoutNs();
+        rollCall = new RollCall(state, log, rows, peers, rounds, settings);
         rows.register(this);
     }
 
@@ -61,9 +63,17 @@ final class Reconfiguration implements Rows.Table {
         newStore[row] = storeId;
     }
 
+    /** Another directory has this row now. A farewell is not for it: its log may be of another founding. */
+    void onOtherDirectory(int row) {
+        if (!group.isMember(row)) {
+            endFarewell(row);
+        }
+    }
+
     /** This server has just been elected, and has heard nothing of anybody. */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
+        rollCall.reset();
         peers.followerRows = group.memberRows();
         Arrays.fill(toldAfterRound, Long.MAX_VALUE);
     }
@@ -97,13 +107,14 @@ final class Reconfiguration implements Rows.Table {
             throw new SafetyViolation("other servers would decide without a joint phase (thesis §4.3): "
                 + Arrays.toString(newest.voters()) + " to " + Arrays.toString(wanted.voters()));
         }
-        if (wanted.next().length == 0) {
-            return append(wanted);
+        if (wanted.next().length == 0 || Arrays.equals(wanted.next(), newest.next())) {
+            return append(wanted); // it relies on no other servers than before
         }
-        if (!isMajorityUp(wanted, nowNs)) {
-            return Administration.AT_RISK;
-        }
-        return append(bringsNewcomers(wanted) ? wanted : wanted.joint());
+        return switch (rollCall.take(wanted, false, nowNs)) {
+            case OPEN -> Administration.NOT_NOW;
+            case ABSENT -> Administration.AT_RISK;
+            case PRESENT -> append(bringsNewcomers(wanted) ? wanted : wanted.joint());
+        };
     }
 
     private boolean bringsNewcomers(Configuration wanted) {
@@ -135,6 +146,7 @@ final class Reconfiguration implements Rows.Table {
         if (!group.isSettled()) {
             goOn(group.newest(), nowNs);
         }
+        rollCall.onTime();
     }
 
     private void goOn(Configuration newest, long nowNs) {
@@ -143,7 +155,8 @@ final class Reconfiguration implements Rows.Table {
             for (long rest = newcomers; rest != 0; rest &= rest - 1) {
                 catchUp.follow(Long.numberOfTrailingZeros(rest), nowNs);
             }
-            if (isNextPossible() && areClose(newcomers, newest, nowNs) && isMajorityUp(newest, nowNs)) {
+            if (isNextPossible() && areClose(newcomers, newest, nowNs)
+                && rollCall.take(newest, true, nowNs) == RollCall.Result.PRESENT) {
                 beginJointPhase(newest, nowNs);
             }
         } else if (isNextPossible()) {
@@ -182,23 +195,6 @@ final class Reconfiguration implements Rows.Table {
         return true;
     }
 
-    /**
-     * Whether the voters to come could decide now: no change may stop the group. Newcomers are taken to be there, since
-     * nothing happens before they are close.
-     */
-    private boolean isMajorityUp(Configuration wanted, long nowNs) {
-        int up = 0;
-        for (final int server : wanted.next()) {
-            up += server == state.selfId || !Configurations.contains(wanted.voters(), server)
-                || isUp(rows.rowOf(server), nowNs) ? 1 : 0;
-        }
-        return up > wanted.next().length / 2;
-    }
-
-    private boolean isUp(int row, long nowNs) {
-        return peers.counts[row] && nowNs - peers.heardNs[row] < timeoutNs;
-    }
-
     /** Replicates to removed servers until they know that this is committed, or are silent. */
     private void sayFarewell(long leaving, long nowNs) {
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
@@ -208,10 +204,14 @@ final class Reconfiguration implements Rows.Table {
                 toldAfterRound[row] = rounds.current();
             }
             if (rounds.echoed(row) > toldAfterRound[row] || nowNs - peers.heardNs[row] >= timeoutNs) {
-                peers.followerRows &= ~(1L << row);
-                toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
+                endFarewell(row);
             }
         }
+    }
+
+    private void endFarewell(int row) {
+        peers.followerRows &= ~(1L << row);
+        toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
     }
 
     /** Whether this leader has removed itself, and that is committed: it has no more to do. */

@@ -66,6 +66,12 @@ final class Roles {
         become(Role.FOLLOWER);
     }
 
+    /** A server that cannot campaign stops naming a leader that it no longer hears. */
+    void forgetLeader() {
+        state.leaderId = RaftState.NOBODY;
+        become(Role.FOLLOWER);
+    }
+
     /** The election timeout has elapsed. */
     void campaign(long nowNs) {
         if (!franchise.mayCampaign()) {

@@ -17,7 +17,12 @@ public final class GuardedLogger implements System.Logger {
 
     /** Returns the logger of this class. */
     public static System.Logger of(Class<?> type) {
-        return new GuardedLogger(System.getLogger(type.getName()));
+        return of(type.getName());
+    }
+
+    /** Returns the logger of this name, for a class whose package differs from the name that operators configure. */
+    public static System.Logger of(String name) {
+        return new GuardedLogger(System.getLogger(name));
     }
 
     @Override

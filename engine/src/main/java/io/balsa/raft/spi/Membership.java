@@ -19,20 +19,27 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  *
  * {@code roles} adds up 1 for {@link Member#votes}, 2 for {@link Member#voted} and 4 for {@link Member#willVote}.
+ * {@code version} is 1 up to level 2, and 2 above it: the programs of level 2 check only the version.
  *
- * @param level   which messages and formats all members know: 1 for those of the first programs, which know no entries
- *                of this kind; {@link #NEWEST_LEVEL} for all there are now
+ * @param level   which messages and formats all members know, see {@link Levels}
  * @param members 63 at most
  */
 public record Membership(int level, List<Member> members) {
-    /** The highest level that this version supports. */
+    /**
+     * Level 2, the highest of the versions that had no other name for it.
+     *
+     * @deprecated use {@link Levels#newest()}, or the constant of {@link Levels} that names the feature
+     */
+    @Deprecated
     public static final int NEWEST_LEVEL = 2;
     /** The largest group, learners included. */
     public static final int MOST_MEMBERS = 63;
     /** Matches any store, for a member whose store is still unknown. */
     public static final long ANY_STORE = 0;
 
-    private static final int VERSION = 1;
+    private static final int FIRST_VERSION = 1;
+    private static final int LAST_LEVEL_OF_FIRST_VERSION = 2;
+    private static final int VERSION = 2;
     private static final int HEADER = 4;
     private static final int FIXED_MEMBER = 13;
     private static final int VOTES = 1;
@@ -121,7 +128,7 @@ public record Membership(int level, List<Member> members) {
             length += FIXED_MEMBER + member.address.getBytes(StandardCharsets.UTF_8).length;
         }
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
-        bytes.putByte(0, (byte) VERSION);
+        bytes.putByte(0, (byte) (level <= LAST_LEVEL_OF_FIRST_VERSION ? FIRST_VERSION : VERSION));
         bytes.putByte(1, (byte) level);
         bytes.putShort(2, (short) members.size(), ORDER);
         int at = HEADER;
@@ -144,10 +151,11 @@ public record Membership(int level, List<Member> members) {
      */
     public static Membership decode(DirectBuffer bytes, int offset, int length) {
         final int version = length < HEADER ? 0 : bytes.getByte(offset);
-        if (version != VERSION) {
+        if (version < FIRST_VERSION || version > VERSION) {
             throw new RaftException("the members of this group are written in version " + version
-                + ", this program reads version " + VERSION + ": start the program that the other members run");
+                + ", this program reads up to version " + VERSION + ": start the program that the other members run");
         }
+        Levels.requireKnown(bytes.getByte(offset + 1) & 0xFF, Levels.newest());
         try {
             return decodeSound(bytes, offset, length);
         } catch (IllegalArgumentException e) {

@@ -20,7 +20,7 @@ public interface RaftLog extends AutoCloseable {
      * says so is given one.
      */
     byte CONFIGURATION = 2;
-    /** Tells the state machine the time, in 8 bytes: milliseconds since 1970, lowest byte first; see {@link Timed}. */
+    /** Tells the time, in 8 bytes, or in 24 from {@link Levels#MONOTONIC_TIME} on; see {@link Timed}. */
     byte TIME = 3;
     /** Opens a client session, or carries a command of one; from level 2 on. */
     byte SESSION = 4;
@@ -66,6 +66,8 @@ public interface RaftLog extends AutoCloseable {
     /**
      * Whether entries with {@code bytes} of commands in all can be appended now. The log keeps a reserve, so that a
      * no-op and a truncation always fit: a leader's no-op is appended without asking.
+     *
+     * @throws OutOfMemoryError when memory for so many bytes was refused; the log is unchanged
      */
     Room roomFor(int bytes);
 
@@ -137,6 +139,17 @@ public interface RaftLog extends AutoCloseable {
      * Returns the last forced index, in either durability mode. Entries recovered at open are forced.
      */
     long forcedIndex();
+
+    /**
+     * Says that more may be appended before {@link #endBatch}, so the log need not wake its thread until then. The
+     * entries then share one force, and the caller's messages leave first.
+     */
+    default void beginBatch() {
+    }
+
+    /** Lets the log write what was appended since {@link #beginBatch}. */
+    default void endBatch() {
+    }
 
     /**
      * Sets a callback for when {@link #pollPersisted} may have news, including a failure. It is short, and

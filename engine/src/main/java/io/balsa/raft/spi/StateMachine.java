@@ -55,6 +55,30 @@ public interface StateMachine<R extends @Nullable Object> {
     }
 
     /**
+     * Returns the version of {@link #stateHash()}, a constant from 0 to 65,535. Raise it whenever the digest of a state
+     * changes: members and snapshots are compared only within one version. Adding or removing the digest needs no new
+     * version. Versions above 0 are compared from {@link Levels#HASH_VERSIONS} on, and by 32 bits.
+     */
+    default int stateHashVersion() {
+        return 0;
+    }
+
+    /**
+     * Tells the machine the {@linkplain Levels level} that the log has reached, before the first call at that level.
+     * The level is committed, so snapshots and stored replies may use its formats from here on.
+     */
+    default void onLevel(int level) {
+    }
+
+    /**
+     * Returns a few words that identify a command, for the message of a node that stops because the command threw.
+     * They appear in logs and in the status, so they should hold no secret.
+     */
+    default String describe(DirectBuffer command, int offset, int length) {
+        return length + " bytes";
+    }
+
+    /**
      * Returns a view of the present state, which another thread writes while later commands are applied. Asked
      * between two commands, as if it were one of them, and hence to be answered in constant time: by a persistent
      * collection, or by copying what later commands change. Whatever decides replies belongs to it, such as a table of
@@ -78,14 +102,42 @@ public interface StateMachine<R extends @Nullable Object> {
         throw new UnsupportedOperationException("this state machine takes no snapshots, so it cannot restore one");
     }
 
+    /**
+     * Restores the state; the node calls this in place of {@link #restore}. Only a machine that reads snapshots of a
+     * lossy format overrides it.
+     *
+     * @return a sentence that names what this snapshot may have lost when it was written: the node then warns, and does
+     *         not stop, if the state contradicts the snapshot's {@link #stateHash()}; empty for a whole snapshot
+     */
+    default Optional<String> restoreWithLosses(InputStream state) throws IOException {
+        restore(state);
+        return Optional.empty();
+    }
+
     /** The state at one moment, which nothing that is applied later changes. */
     @FunctionalInterface
     interface View {
         /**
-         * Writes all of it, the same bytes on every member. Called once, on a thread that is not the one that applies.
+         * Writes all of it, the same bytes on every member. Called at most once, on a thread that is not the one that
+         * applies.
          *
          * @param out buffers what it is given; slow on purpose, so that the disk is left to the log
          */
         void writeTo(OutputStream out) throws IOException;
+
+        /**
+         * Tells whether the write may still wait for this member's turn. A view that keeps too much memory alive
+         * answers false, and is written at once. The node's loop asks often, so this must neither block nor throw.
+         */
+        default boolean canWait() {
+            return true;
+        }
+
+        /**
+         * Frees what this view holds. Called once: after the write, or in its place when the view is not needed any
+         * more. A node that stops may leave it out. It runs on the node's loop, so it must neither block nor throw.
+         */
+        default void release() {
+        }
     }
 }

@@ -1,9 +1,13 @@
 package io.balsa.raft.spi;
 
+import java.util.Optional;
 import java.util.Set;
 
 /** Holds all durable state of one node, as one locked directory. */
 public interface Storage extends AutoCloseable {
+    /** The {@link #groupName()} of a group that was given none. */
+    String DEFAULT_GROUP_NAME = "balsa";
+
     /** Says which of its server's votes and acknowledged entries a directory still holds. */
     enum Standing {
         /** All of them: its server votes, and what it holds counts. */
@@ -68,7 +72,16 @@ public interface Storage extends AutoCloseable {
         }
     }
 
+    /** Names an entry that is committed, and with it all before it in any log that holds it. */
+    record Committed(long index, long term) {
+    }
+
     Identity identity();
+
+    /** Returns the name with which the member's threads and log lines begin, before its id. It is not stored. */
+    default String groupName() {
+        return DEFAULT_GROUP_NAME;
+    }
 
     /**
      * Names this run of the process: a counter kept in the directory, raised and forced at every open (high 32 bits),
@@ -83,11 +96,48 @@ public interface Storage extends AutoCloseable {
     SnapshotStore snapshots();
 
     /**
-     * The newest {@link Membership#level} whose entries and snapshots this storage keeps. Where one member's keeps only
-     * those of level 1, its group can be given no other members.
+     * Returns the highest of the {@link Levels} whose entries and snapshots this storage keeps. The group rises no
+     * higher than that, and at level 1 it can be given no other members.
      */
     default int newestLevel() {
-        return 1;
+        return Levels.FIRST;
+    }
+
+    /**
+     * Returns whether this directory was made to found a group by a version that knows level 3. A group with a majority
+     * of such founders leaves level 1 by itself, however late its last founder starts. Any other group does so only in
+     * its first term, or while it has taken no command. A directory that was {@linkplain VoteStore#demote demoted} is
+     * no founder's any more, since it may succeed another one.
+     */
+    default boolean upgradesByItself() {
+        return false;
+    }
+
+    /** Returns whether {@link #markSecondFounding} was called for this directory, in any run. */
+    default boolean isSecondFounding() {
+        return false;
+    }
+
+    /**
+     * Makes durable that this directory founded a group that existed already, so that its node never serves again. With
+     * a storage that does not override it, the node serves after each start until a member reaches it.
+     *
+     * @throws StorageException when that could not be forced
+     */
+    default void markSecondFounding() {
+    }
+
+    /** Returns what {@link #keepNaming} was given last under this store id, in any run; false if nothing. */
+    default boolean isNamingKept() {
+        return false;
+    }
+
+    /**
+     * Keeps whether the entry that put this directory in the place of another one is committed. Unlike
+     * {@link #committed}, this outlasts a crash that may have cost entries. It may wait for the disk. With a storage
+     * that forgets it, a directory that crashed and was replaced may take its id back.
+     */
+    default void keepNaming(boolean isCommitted) {
     }
 
     /**
@@ -100,6 +150,21 @@ public interface Storage extends AutoCloseable {
      * @throws RaftException when they differ, or cannot be read or kept
      */
     default void requireFounders(Set<Integer> ids) {
+    }
+
+    /**
+     * Returns what {@link #keepCommitted} was given last, by this process or an earlier one. The engine applies the log
+     * that far without a leader, if it holds that very entry.
+     */
+    default Optional<Committed> committed() {
+        return Optional.empty();
+    }
+
+    /**
+     * Keeps how far the log is known to be committed; the engine calls this at a clean stop. A storage may forget it
+     * at any time, and must when it is emptied. It may wait for the disk.
+     */
+    default void keepCommitted(Committed entry) {
     }
 
     /** Closes the log and unlocks the directory. */

@@ -14,6 +14,18 @@ public final class StorageException extends RaftException {
     }
 
     public StorageException(String message, @Nullable Throwable cause) {
-        super(message, cause);
+        super(lacksDescriptors(cause) ? withAdviceOnDescriptors(message) : message, cause);
+    }
+
+    /** The JDK tells this error by its text alone. */
+    private static boolean lacksDescriptors(@Nullable Throwable cause) {
+        return cause != null && (String.valueOf(cause.getMessage()).contains("Too many open files")
+            || lacksDescriptors(cause.getCause()));
+    }
+
+    /** Replaces the advice that ends a message, which would blame the disk. */
+    private static String withAdviceOnDescriptors(String message) {
+        return message.replaceFirst("; [^;]*$", "")
+            + "; the process is out of file descriptors: raise its limit (ulimit -n) and start it again";
     }
 }

@@ -1,11 +1,23 @@
 package io.balsa.raft.spi;
 
 import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
-/** Waiting for the threads that the engine and its adapters own. */
+/** Starts and awaits the threads that the engine and its adapters own. */
 public final class Threads {
+    private static final long START_NS = Duration.ofSeconds(10).toNanos();
+
     private Threads() {
+    }
+
+    /**
+     * Starts a task on a thread of the program's factory, and returns the thread once it runs the task.
+     *
+     * @throws RaftException when the factory or its thread fails; the task then never runs
+     */
+    public static Thread start(ThreadFactory factory, String name, Runnable task) {
+        return uninterrupted(() -> new FactoryThread(name, task).start(factory, START_NS));
     }
 
     /**

@@ -5,17 +5,20 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Lets a state machine know the time, the same on all members: implement it beside {@link StateMachine}. The leader
  * writes the time into the log before commands when it has moved by a millisecond, and when a timer of the machine is
- * due. It never falls, whoever leads, and is no greater than what the clocks of a majority have reached: one wrong
- * clock sets nothing. It lags by a heartbeat interval or two, and stands still while a majority's clocks are not known.
- *
- * <p>Commands at a new leader wait until it can tell the time. For the clocks of other members, and in a new group for
- * all its founders, they wait an election timeout at most; then they are applied at the time that was told last.
+ * due. It never falls, whoever leads.
  *
  * <p>The time of a command is what {@link #now} says when it is applied. Timers are the machine's own state, as all
  * else is: it fires in {@link #onTime} what is due, in an order of its own, and says in {@link #wakeAt} when the next
  * one is. A group that an older program has founded knows no time before it is upgraded ({@code Change.upgrade}).
  *
- * <p>All methods but {@link #ownClock} are called as those of the state machine are, one at a time.
+ * <p>The time is the greatest that the wall clocks of a majority have reached. It stands still while they are behind it
+ * or unknown, and then leaps: see {@link #onLag}. A machine that grants leases asks for a time that does neither, by
+ * {@link #countsLifetimes}.
+ *
+ * <p>Commands at a new leader wait until it can tell the time. For the clocks of other members, and in a new group for
+ * all its founders, they wait an election timeout at most; then they are applied without those clocks.
+ *
+ * <p>All methods but {@link #ownClock} and {@link #onLag} are called as those of the state machine are, one at a time.
  */
 @NullMarked
 public interface Timed {
@@ -36,6 +39,50 @@ public interface Timed {
     /** When the machine wants to be told the time at the latest; asked after each call that may have changed it. */
     default long wakeAt() {
         return NEVER;
+    }
+
+    /**
+     * Whether the time is to follow the leader's monotonic clock while a timer runs, from {@link Levels#MONOTONIC_TIME}
+     * on. A timer at {@code now() + n} then fires no sooner than n ms after its command was proposed, within a
+     * millisecond and the drift of that clock, whatever the wall clocks show. Restarts and elections delay it, and the
+     * time then stays behind the date: for deadlines of the calendar, keep the {@link #date}.
+     *
+     * <p>The time leaps forward to the date only while no timer runs. So {@link #wakeAt} must name every lease, and
+     * must follow from the state alone, at all members, before the first of them returns true here.
+     *
+     * <p>Asked once, when the node starts. The leader's answer holds for the whole group, so the promise holds only
+     * once all members return true. Under a leader that returns false, the time leaps to the wall clocks and the
+     * {@link #date} stands still. Before going back to false, let the leases end and wake by {@link #now} alone.
+     */
+    default boolean countsLifetimes() {
+        return false;
+    }
+
+    /**
+     * Tells the date, in milliseconds since 1970, just before each {@link #onTime} while the group {@linkplain
+     * #countsLifetimes counts lifetimes}. It follows the wall clocks of a majority, so it falls when those are set back
+     * by over a second.
+     */
+    default void onDate(long millis) {
+        // Most machines need only lifetimes.
+    }
+
+    /**
+     * The date that was told last, or {@link #now} before the first. A machine that overrides {@link #onDate} keeps it
+     * in its state, and asks for a date {@code d} by waking at {@code now() + d - date()}.
+     */
+    default long date() {
+        return now();
+    }
+
+    /**
+     * Tells this member whether a timer that it proposed now could fire over an election timeout early, so that its
+     * service can refuse new leases meanwhile. That is so unless the group {@linkplain #countsLifetimes counts
+     * lifetimes}, or this member leads and the clocks of a majority agree. Called on the node's loop at any time: it
+     * must not change the state.
+     */
+    default void onLag(boolean lags) {
+        // Most machines grant no leases.
     }
 
     /** What this member's own clock shows, in milliseconds since 1970. Called on the node's loop at any time. */
@@ -61,6 +108,26 @@ public interface Timed {
         @Override
         default long wakeAt() {
             return timed().wakeAt();
+        }
+
+        @Override
+        default boolean countsLifetimes() {
+            return timed().countsLifetimes();
+        }
+
+        @Override
+        default void onDate(long millis) {
+            timed().onDate(millis);
+        }
+
+        @Override
+        default long date() {
+            return timed().date();
+        }
+
+        @Override
+        default void onLag(boolean lags) {
+            timed().onLag(lags);
         }
 
         @Override

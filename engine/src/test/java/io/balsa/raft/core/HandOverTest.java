@@ -41,6 +41,25 @@ class HandOverTest {
     }
 
     @Test
+    @DisplayName("a server that still restores or applies is passed over, or waited for where it was named")
+    void theSuccessorCanServeAtOnce() {
+        final Server leader = leader();
+        leader.core().onPeerApplied(0, 0);
+        leader.handsOverTo(RaftState.NOBODY);
+        for (int round = 0; round < 3; round++) {
+            leader.waits(1).hears(ack(2, 3), ack(3, 3));
+        }
+        leader.doesNotSay(CALL).saysAmongOthers("to 3: campaign now, term 2, last 3/2");
+
+        final Server named = leader();
+        named.core().onPeerApplied(0, 1);
+        keepsPace(keepsPace(named.handsOverTo(2), 3), 3).doesNotSay("campaign now");
+        assertTrue(named.core().takesCommands());
+        named.core().onPeerApplied(0, 2);
+        keepsPace(named, 3).saysAmongOthers(CALL);
+    }
+
+    @Test
     @DisplayName("commands are refused from when the successor keeps pace, and taken again if it does not take over")
     void commandsAreRefusedUntilTheSuccessorLeads() {
         final Server leader = leader().handsOverTo(2);
@@ -90,9 +109,15 @@ class HandOverTest {
     @DisplayName("nobody is called that is no voter, or does not answer")
     void whoCannotLeadIsNotCalled() {
         leader().handsOverTo(9).says("nobody can lead in its place");
-        leader().waits(HEARTBEAT_MS).waits(HEARTBEAT_MS).forgets().handsOverTo(RaftState.NOBODY)
-            .says("nobody can lead in its place");
+        leader().waits(TIMEOUT_MS).forgets().handsOverTo(RaftState.NOBODY).says("nobody can lead in its place");
         server(1).of(1).waits(1).forgets().handsOverTo(RaftState.NOBODY).says("nobody can lead in its place");
+    }
+
+    @Test
+    @DisplayName("a leader that has paused for a few heartbeats still finds a successor")
+    void aPauseLeavesASuccessor() {
+        final Server leader = leader().waits(3 * HEARTBEAT_MS).forgets().handsOverTo(RaftState.NOBODY);
+        assertTrue(leader.core().administration().successor() > 0);
     }
 
     @Test

@@ -8,6 +8,7 @@ import static io.balsa.raft.core.Server.HEARTBEAT_MS;
 import static io.balsa.raft.core.Server.RESEND_MS;
 import static io.balsa.raft.core.Server.TIMEOUT_MS;
 import static io.balsa.raft.core.Server.server;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -65,6 +66,45 @@ class LeaderReplicationTest {
         s1.waits(RESEND_MS - 1).saysNothing();
         s1.waits(1).says("to 2: append, term 2, prev 3/2, commit 3 []");
         s1.hears(refusal(2, 3, 2, runs(1, 1))).says("to 2: append, term 2, prev 2/1, commit 3 [3/2]");
+    }
+
+    @Test
+    @DisplayName("only the follower whose callers wait is told of a commit: once, and ahead of its own answer")
+    void aWaitingFollowerIsToldOfItsCommit() {
+        final Server s1 = leaderOfTwo().proposesFor(2).persists().forgets();
+        s1.hears(ack(3, 3)).says("commit 3", "to 2: append, term 2, prev 3/2, commit 3 []");
+        s1.hears(ack(2, 3)).saysNothing();
+        s1.proposes(1).persists().forgets().hears(ack(3, 4)).says("commit 4");
+    }
+
+    @Test
+    @DisplayName("a waiting follower is not told of the commit of earlier entries")
+    void aWaitingFollowerIsNotToldOfEarlierCommits() {
+        final Server s1 = leaderOfTwo().proposes(1).proposesFor(2).persists().forgets();
+        s1.hears(ack(3, 3)).says("commit 3");
+        s1.hears(ack(3, 4)).says("commit 4", "to 2: append, term 2, prev 4/2, commit 4 []");
+    }
+
+    @Test
+    @DisplayName("word of a commit waits for room in the transport, and new entries carry it along")
+    void wordOfACommitTravelsWithEntries() {
+        final Server s1 = leaderOfTwo().proposesFor(2).persists().forgets();
+        s1.whenSendingTo(2, Effects.NOT_NOW).hears(ack(3, 3)).says("commit 3");
+        s1.transportTakes(2).proposes(1).says(
+            "to 2: append, term 2, prev 3/2, commit 3 [4/2]",
+            "to 3: append, term 2, prev 3/2, commit 3 [4/2]");
+    }
+
+    @Test
+    @DisplayName("word of a commit for a follower that is gone does not keep the leader awake")
+    void wordOfACommitIsLeftToHeartbeatsWithoutAConnection() {
+        final Server told = leaderOfTwo().proposesFor(2).forgets().hears(ack(2, 3)).persists();
+        final Server cutOff = leaderOfTwo().proposesFor(2).forgets().hears(ack(2, 3));
+        cutOff.whenSendingTo(2, Effects.NOT_CONNECTED).persists();
+        told.forgets().hears(ack(3, 3));
+        cutOff.forgets().hears(ack(3, 3));
+        assertEquals(told.restNs(), cutOff.restNs());
+        cutOff.forgets().transportTakes(2).waits(0).saysNothing();
     }
 
     @Test

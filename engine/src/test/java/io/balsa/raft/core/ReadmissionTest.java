@@ -33,7 +33,7 @@ class ReadmissionTest {
     @Test
     @DisplayName("until then it votes for nobody and never campaigns")
     void untilThenItVotesForNobodyAndNeverCampaigns() {
-        final Server s3 = follower(false).waits(10 * TIMEOUT_MS).saysNothing();
+        final Server s3 = follower(false).waits(10 * TIMEOUT_MS).says("follow nobody");
         s3.hears(requestVote(2, TERM + 1, 9, TERM)).saysAmongOthers("to 2: vote denied, term 5").hasVotedFor(-1);
     }
 

@@ -126,12 +126,49 @@ class ReconfigurationTest {
     @Test
     @DisplayName("a change is refused if no majority of the new voters answers: a sound server of three stays")
     void aChangeThatWouldStopTheGroupIsRefused() {
-        final Server leader = leader();
-        for (long ms = 0; ms < TIMEOUT_MS; ms += HEARTBEAT_MS) { // 3 is silent
+        final Server leader = leader().isAskedFor(1, 3);
+        onlyTheSecondAnswers(leader).saysAmongOthers("too few would answer");
+        assertVoters(leader, 1, 2, 3);
+        assertVoters(leader.isAskedFor(1, 2).hears(ack(2, 1)), 1, 2);
+    }
+
+    private static Server onlyTheSecondAnswers(Server leader) {
+        for (long ms = 0; ms < TIMEOUT_MS; ms += HEARTBEAT_MS) {
             leader.waits(HEARTBEAT_MS).hears(ack(2, 1));
         }
-        leader.forgets().changesTo(1, 3).says("too few would answer");
-        assertVoters(leader.changesTo(1, 2), 1, 2);
+        return leader;
+    }
+
+    @Test
+    @DisplayName("a new leader takes no server for alive that it has not heard")
+    void anElectionIsNoAnswer() {
+        final Server leader = server(1).foundedBy(3, said).withNoOp().leadingTerm(2).persists().hears(ack(2, 1));
+        onlyTheSecondAnswers(leader.committed(1).isAskedFor(1, 3)).saysAmongOthers("too few would answer");
+        assertVoters(leader, 1, 2, 3);
+    }
+
+    @Test
+    @DisplayName("a server is present only by a new answer, with the whole log and room for more")
+    void whoCannotAppendIsAbsent() {
+        final Server leader = leader();
+        final long earlier = leader.newestRound();
+        leader.proposes(1).persists().isAskedFor(1, 3);
+        assertVoters(leader.hears(ack(3, 2).inRound(earlier)), 1, 2, 3);
+        final Server lagging = leader().proposes(1).persists().isAskedFor(1, 3);
+        assertVoters(lagging.hears(ack(3, 1)), 1, 2, 3);
+        lagging.core().onPeerDiskFull(3, true);
+        assertVoters(lagging.hears(ack(3, 2)), 1, 2, 3);
+        lagging.core().onPeerDiskFull(3, false);
+        assertVoters(lagging.hears(ack(3, 2)), 1, 3);
+    }
+
+    @Test
+    @DisplayName("a server that answered early in a long roll call must still answer at its end")
+    void anEarlyAnswerDoesNotLast() {
+        final Server leader = leader().isAskedFor(2, 3).hears(ack(3, 1));
+        leader.waits(HEARTBEAT_MS).waits(HEARTBEAT_MS).waits(HEARTBEAT_MS).hears(ack(2, 1));
+        assertVoters(leader, 1, 2, 3);
+        assertVoters(leader.hears(ack(3, 1)), 2, 3);
     }
 
     @Test
@@ -149,7 +186,9 @@ class ReconfigurationTest {
         leader.waits(1).hears(ack(4, 2).ofNonVoter()); // this round was long
         assertVoters(leader, 1, 2, 3);
         leader.waits(1).hears(ack(4, 2).ofNonVoter());
-        assertVoters(leader, 1, 2, 3, 4);
+        assertVoters(leader, 1, 2, 3); // the roll call has begun
+        assertVoters(leader.hears(ack(2, 2)), 1, 2, 3);
+        assertVoters(leader.hears(ack(4, 2).ofNonVoter()), 1, 2, 3, 4);
     }
 
     /** Server 1 has led alone for a while, and has just begun the joint phase with a second voter. */
@@ -157,7 +196,7 @@ class ReconfigurationTest {
         final Server leader = server(1).of(2).foundedBy(1, said).withNoOp().withCheckQuorum().waits(0).persists();
         leader.waits(10 * TIMEOUT_MS).hears(new Message.Greeting(2, true));
         leader.changesTo(1, 2).persists().hears(ack(2, 2).ofNonVoter()).waits(1).hears(ack(2, 2).ofNonVoter());
-        assertVoters(leader, 1, 2);
+        assertVoters(leader.hears(ack(2, 2).ofNonVoter()), 1, 2);
         return leader;
     }
 
@@ -186,7 +225,7 @@ class ReconfigurationTest {
         leader.core().belonging().onNewcomer(4, sinceWiped);
         leader.waits(1).hears(ack(4, 2).ofNonVoter());
         assertVoters(leader, 1, 2, 3);
-        leader.hears(new Message.Greeting(4, true));
+        leader.hears(new Message.Greeting(4, true)).hears(ack(2, 2), ack(4, 2).ofNonVoter());
         assertVoters(leader, 1, 2, 3, 4);
     }
 

@@ -12,10 +12,11 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Finds all that a core or a node keeps by row, for tests: in fields, however deep, of the engine's own classes. */
 public final class RowTables {
-    private static final Set<String> ENGINE = Set.of("io.balsa.raft", "io.balsa.raft.core");
+    private static final Pattern ENGINE = Pattern.compile("io\\.balsa\\.raft(\\.core|\\.internal.*)?");
 
     private final List<Column> columns = new ArrayList<>();
     private final Set<Rows> rows = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -77,8 +78,8 @@ public final class RowTables {
     }
 
     private void collect(Object owner) throws IllegalAccessException {
-        if (owner == null || !ENGINE.contains(owner.getClass().getPackageName()) || owner.getClass().isHidden()
-            || owner.getClass().isEnum() || !seen.add(owner)) {
+        if (owner == null || !ENGINE.matcher(owner.getClass().getPackageName()).matches()
+            || owner.getClass().isHidden() || owner.getClass().isEnum() || !seen.add(owner)) {
             return;
         }
         if (owner instanceof Rows theirs) {

@@ -67,7 +67,7 @@ final class Scenario {
             case "proposes" -> who.forEach(server -> server.proposes(Integer.parseInt(words[2])));
             case "forces", "force" -> who.forEach(Server::persists);
             case "restarts", "restart" -> who.forEach(this::restart);
-            case "changes" -> who.forEach(server -> server.changesTo(Arrays.stream(numbers(words))
+            case "changes" -> who.forEach(server -> server.isAskedFor(Arrays.stream(numbers(words))
                 .mapToInt(Math::toIntExact).toArray()));
             case "greets" -> who.forEach(Server::greets);
             case "retires" -> who.forEach(server -> server.handsOverTo(RaftState.NOBODY));

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -63,6 +64,9 @@ final class Server implements Effects {
     private RaftCore core;
     private Configurations configurations;
     private long nowNs = TimeUnit.SECONDS.toNanos(1);
+    private final Map<Integer, Message> lastAcks = new TreeMap<>();
+    /** The change that waits for its roll call, or null. */
+    private Seats wanted;
     private long newestRound;
     private long confirmedRound;
 
@@ -252,16 +256,24 @@ final class Server implements Effects {
     Server hears(Message... messages) {
         for (final Message message : messages) {
             message.reach(this);
+            if (message instanceof Message.Success ack) {
+                lastAcks.put(ack.from(), ack);
+            }
         }
-        core().onTime(nowNs);
+        endCycle();
         return this;
+    }
+
+    /** How long it would rest now if nothing arrived. */
+    long restNs() {
+        return core().dueNs(nowNs) - nowNs;
     }
 
     /** One cycle, {@code millis} later. */
     Server waits(long millis) {
         core();
         nowNs += ms(millis);
-        core.onTime(nowNs);
+        endCycle();
         return this;
     }
 
@@ -284,19 +296,45 @@ final class Server implements Effects {
         return this;
     }
 
-    /** It is asked for these voters, and ends the cycle. */
+    /** Takes a command that this follower has forwarded, and ends the cycle. */
+    Server proposesFor(int follower) {
+        core().propose();
+        core.announceCommitTo(follower);
+        written.add(core.currentTerm());
+        unforced = true;
+        core.onTime(nowNs);
+        return this;
+    }
+
+    /** It is asked for these voters, and ends the cycle. It goes on asking while the roll call is open. */
+    Server isAskedFor(int... voters) {
+        wanted = seats().to(voters);
+        return hears();
+    }
+
+    /** As {@link #isAskedFor}, where each peer repeats its last acknowledgement for the roll call. */
     Server changesTo(int... voters) {
         return changesTo(seats().to(voters));
     }
 
-    Server changesTo(Seats wanted) {
-        final long index = core().administration().change(wanted, nowNs);
-        if (index < 0) {
-            lines.add(index == RaftCore.NOT_LEADER ? "does not lead" : index == Administration.NOT_NOW ? "not now"
-                : "too few would answer");
+    Server changesTo(Seats seats) {
+        wanted = seats;
+        hears();
+        return wanted == null ? this : hears(lastAcks.values().toArray(Message[]::new));
+    }
+
+    private void endCycle() {
+        if (wanted != null) {
+            final long index = core().administration().change(wanted, nowNs);
+            if (index != Administration.NOT_NOW || !core().administration().mayChange()) {
+                wanted = null;
+                if (index < 0) {
+                    lines.add(index == RaftCore.NOT_LEADER ? "does not lead"
+                        : index == Administration.NOT_NOW ? "not now" : "too few would answer");
+                }
+            }
         }
         core().onTime(nowNs);
-        return this;
     }
 
     /** It tells everybody whether it is new. */

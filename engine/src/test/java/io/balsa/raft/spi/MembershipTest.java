@@ -49,11 +49,32 @@ class MembershipTest {
         }
         final byte[] longer = HexFormat.of().parseHex(BYTES + "00");
         assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(longer), 0, longer.length));
-        bytes[0] = 2;
+        bytes[0] = 3;
         final RaftException newer =
             assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
-        assertTrue(newer.getMessage().contains("version 2"), newer.getMessage());
+        assertTrue(newer.getMessage().contains("version 3"), newer.getMessage());
         assertTrue(newer.getMessage().contains("start the program"), newer.getMessage());
+    }
+
+    @Test
+    @DisplayName("every level above 2 is written in version 2, which the programs of level 2 refuse")
+    void higherLevelsAreOfTheSecondVersion() {
+        for (int level = 3; level <= Levels.newest(); level++) {
+            final byte[] bytes = MEMBERS.withLevel(level).encode();
+            assertEquals("02" + HexFormat.of().toHexDigits((byte) level) + BYTES.substring(4),
+                HexFormat.of().formatHex(bytes));
+            assertEquals(MEMBERS.withLevel(level), Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        }
+    }
+
+    @Test
+    @DisplayName("a level above the newest is refused in one line")
+    void anUnknownLevelIsRefused() {
+        final byte[] bytes = MEMBERS.withLevel(Levels.newest() + 1).encode();
+        assertEquals("this group is at level " + (Levels.newest() + 1) + ", and this program knows levels up to "
+            + Levels.newest() + ": start the program that the other members run; the directory needs no repair",
+            assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length))
+                .getMessage());
     }
 
     @Test

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -14,6 +16,11 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.Wiring;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.SimSnapshots;
@@ -31,6 +38,7 @@ final class AgentGroup {
     final Loopback network;
     final List<RingLog> logs = new ArrayList<>();
     final List<RaftAgent<Long>> agents = new ArrayList<>();
+    private final Map<Integer, Wiring<Long>> parts = new HashMap<>();
     private final List<MemoryStorage> storages = new ArrayList<>();
     private final List<HeldTasks> offLoop = new ArrayList<>();
     private final UnaryOperator<RaftConfig> change;
@@ -42,6 +50,7 @@ final class AgentGroup {
     private final long[] nowNs;
     private final boolean[] stopped;
     private boolean nodesMayStop;
+    private long elapsedNs;
 
     /** @param stateMachine for all nodes; its result goes to the completion */
     AgentGroup(int nodes, int logEntries, int maxCommandBytes, int windowBytes, StateMachine<Long> stateMachine) {
@@ -75,10 +84,16 @@ final class AgentGroup {
     }
 
     private RaftAgent<Long> newAgent(int id, StateMachine<Long> stateMachine) {
-        return new RaftAgent<>(change.apply(RaftConfig.of(id, members).withLimits(maxCommandBytes, windowBytes, 4 << 20,
-            1024)), storages.get(id - 1), network.port(id), stateMachine, offLoop(id),
-            new SplittableRandom(id), nowNs[id - 1], () -> applyNs[id - 1] += applyTakesNs[id - 1],
-            Long.MAX_VALUE);
+        final RaftConfig config = RaftConfig.of(id, members).withLimits(maxCommandBytes, windowBytes, 4 << 20, 1024);
+        final MemoryStorage storage = storages.get(id - 1);
+        parts.put(id, new Wiring<>(change.apply(config), storage, storage.votes(), network.port(id), stateMachine,
+            offLoop(id), new SplittableRandom(id), nowNs[id - 1], () -> applyNs[id - 1] += applyTakesNs[id - 1],
+            Long.MAX_VALUE));
+        return new RaftAgent<>(parts(id));
+    }
+
+    Wiring<Long> parts(int id) {
+        return parts.get(id);
     }
 
     /** From now on each cycle of this node has time for one command only. */
@@ -86,7 +101,15 @@ final class AgentGroup {
         applyTakesNs[id - 1] = 1_000_000_000;
     }
 
-    /** What node {@code id} does beside its loop. */
+    /** The process of this node is paused in its next cycle, just after the cycle has read the clock. */
+    void pausesInACycle(int id, long millis) {
+        final long pauseNs = millis * 1_000_000;
+        applyNs[id - 1] = nowNs[id - 1] + pauseNs;
+        work(id);
+        nowNs[id - 1] += pauseNs;
+        elapsedNs += pauseNs;
+    }
+
     HeldTasks offLoop(int id) {
         return offLoop.get(id - 1);
     }
@@ -122,6 +145,7 @@ final class AgentGroup {
     }
 
     void cycle() {
+        elapsedNs += CYCLE_NS;
         for (int id = 1; id <= agents.size(); id++) {
             nowNs[id - 1] += CYCLE_NS;
             work(id);
@@ -156,6 +180,11 @@ final class AgentGroup {
         }
     }
 
+    /** The virtual time that has passed, also while some clocks stood still. */
+    long elapsedMs() {
+        return elapsedNs / 1_000_000;
+    }
+
     RaftAgent<Long> agent(int id) {
         return agents.get(id - 1);
     }
@@ -182,6 +211,7 @@ final class AgentGroup {
         network.heal();
         for (int cycles = 0; agent(id).status().role() != Role.LEADER; cycles++) {
             assertTrue(cycles < 200_000, "node " + id + " is not elected");
+            elapsedNs += CYCLE_NS;
             for (int other = 1; other <= agents.size(); other++) {
                 nowNs[other - 1] += other == id ? CYCLE_NS : 0;
                 work(other);

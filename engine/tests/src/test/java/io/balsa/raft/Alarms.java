@@ -16,10 +16,20 @@ import org.agrona.DirectBuffer;
 /** Each command sets an alarm, some milliseconds after the time at which it is applied. The reply is that time. */
 final class Alarms implements StateMachine<Long>, Timed {
     private final PriorityQueue<Long> alarms = new PriorityQueue<>();
+    private final boolean countsLifetimes;
     private long now;
     private long rung;
     private long digest;
     private long clockMs;
+    private boolean lags;
+
+    Alarms() {
+        this(true);
+    }
+
+    Alarms(boolean countsLifetimes) {
+        this.countsLifetimes = countsLifetimes;
+    }
 
     /** How many have rung. */
     long rung() {
@@ -29,6 +39,21 @@ final class Alarms implements StateMachine<Long>, Timed {
     /** Sets this member's own clock, which stands still otherwise. The simulator brings its own. */
     void setClock(long millis) {
         clockMs = millis;
+    }
+
+    /** What this member was told last about lag. */
+    boolean lags() {
+        return lags;
+    }
+
+    @Override
+    public boolean countsLifetimes() {
+        return countsLifetimes;
+    }
+
+    @Override
+    public void onLag(boolean lagsNow) {
+        lags = lagsNow;
     }
 
     @Override

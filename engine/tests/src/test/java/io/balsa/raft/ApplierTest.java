@@ -7,6 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.call.Slots;
+import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.SimSnapshots;
@@ -38,7 +47,7 @@ class ApplierTest {
             return index;
         }, AgentGroup.noChecks(1), new Baton(), () -> nowNs, budgetNs, Long.MAX_VALUE);
         applier.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
-            new Stages(() -> 0)));
+            new Stages(() -> 0), null));
         return applier;
     }
 
@@ -104,11 +113,36 @@ class ApplierTest {
                 return index;
             }, AgentGroup.noChecks(1), new Baton(), () -> 0, 1_000, Long.MAX_VALUE);
         broken.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
-            new Stages(() -> 0)));
+            new Stages(() -> 0), null));
         broken.commitTo(3);
         assertThrows(RaftException.class, broken::doWork);
         assertThrows(RaftException.class, broken::doWork);
         assertEquals(List.of(1L), applied);
         assertEquals(1, broken.appliedIndex());
+    }
+
+    @Test
+    void aLongCallThatTheWatchingThreadDidNotSeeWasAPauseOfTheProcess() {
+        logOf(2);
+        final Baton baton = new Baton();
+        baton.watch();
+        final Applier<Long> watched =
+            new Applier<>(log, store, snapshots, new Looks(1), (index, term, command, offset, length) -> {
+                nowNs += 1_000;
+                if (index == 2) {
+                    baton.take(baton.call());
+                }
+                return index;
+            }, AgentGroup.noChecks(1), baton, () -> nowNs, 1, 100);
+        watched.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
+            new Stages(() -> 0), null));
+        watched.commitTo(2);
+
+        assertEquals(1, watched.doWork());
+        assertEquals(RaftStatus.SlowApplies.NONE, watched.status());
+        assertEquals(Applier.LOOP_IS_GONE, watched.doWork());
+        assertEquals(1, watched.doWork());
+        assertEquals(1, watched.status().count());
+        assertEquals(2, watched.worthTelling().index());
     }
 }

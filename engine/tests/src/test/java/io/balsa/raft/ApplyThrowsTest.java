@@ -17,6 +17,7 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -99,6 +100,7 @@ class ApplyThrowsTest {
 
     @Test
     @DisplayName("on all nodes at once: the group stops and nothing is lost; mended, it goes on with that entry")
+    @Tag("slow")
     void onAllAtOnce() {
         final int leader = group.leader();
         group.machines.forEach(machine -> machine.throwAt(5, noSuchNumber()));
@@ -122,6 +124,7 @@ class ApplyThrowsTest {
 
     @Test
     @DisplayName("after seconds, when the loop was long taken from it: the node stops there all the same")
+    @Tag("slow")
     void afterALongTime() throws InterruptedException {
         final int leader = group.leader();
         group.machine(leader).dwellOn(5);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
+import io.balsa.raft.internal.peer.Attendance;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class AttendanceTest {
     }
 
     private List<String> lines(int id) {
-        return Stream.generate(group.agent(id).attendance()::poll).takeWhile(Objects::nonNull)
+        return Stream.generate(group.parts(id).attendance::poll).takeWhile(Objects::nonNull)
             .map(Attendance.Notice::describe).toList();
     }
 

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Seeds;
@@ -99,6 +100,17 @@ class BankExampleTest {
     void aBankKeepsItsMoneyWhateverHappens() throws InterruptedException {
         final Simulation<Long> simulation = Simulation.of(Bank::new, Bank::randomTransfer);
         assertEquals(30, Seeds.play(simulation, 1, 30, System.out::println).seeds());
+    }
+
+    @Test
+    void aBankMayGiveItsHashAVersion() {
+        final Simulation<Long> simulation = Simulation.of(() -> new Bank() {
+            @Override
+            public int stateHashVersion() {
+                return 1;
+            }
+        }, Bank::randomTransfer);
+        assertTrue(LongStream.rangeClosed(1, 3).map(seed -> simulation.run(seed).snapshots()).sum() > 0);
     }
 
     @Test

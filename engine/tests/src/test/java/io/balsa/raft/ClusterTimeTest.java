@@ -28,8 +28,16 @@ class ClusterTimeTest {
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=ClusterTimeTest -Dseed=" + seed);
 
     @Test
+    @Tag("slow")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
+    }
+
+    @Test
+    @Tag("slow")
+    void aMachineThatCountsNoLifetimesPassesTheSimulator() throws InterruptedException {
+        final Simulation<Long> plain = Simulation.of(() -> new Alarms(false), Registers::command).withNewcomers(2);
+        assertTrue(Seeds.play(plain, 1, SEEDS, line -> {}).committed() > 0);
     }
 
     /** More of the same: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=ClusterTimeTest -Dseeds=100000}. */
@@ -95,6 +103,29 @@ class ClusterTimeTest {
         "4005449, learners whose logs take little at once catch up in time"})
     void aSeedThatFoundAFaultHolds(long seed, String fault) {
         assertTrue(simulation.runWithoutLink(seed).committed() > 0, fault);
+    }
+
+    @ParameterizedTest(name = "seed {0}: {1}")
+    @CsvSource({
+        "5, a lifetime of 1121 ms ended after 4 ms",
+        "11, a lifetime of 41 hours ended after 22 ms",
+        "22, a lifetime of 599 ms ended after 6 ms",
+        "142, a timer stood still after the clocks were corrected"})
+    void aSeedThatFoundAWrongLifetimeHolds(long seed, String fault) {
+        assertTrue(simulation.run(seed).committed() > 0, fault);
+    }
+
+    @Test
+    void aLearnerThatMovedIsToldOfNoUncommittedNaming() {
+        assertTrue(simulation.run(9_072_602).committed() > 0);
+    }
+
+    @ParameterizedTest(name = "seed {0}: {1}")
+    @CsvSource({
+        "9028997, a member is removed before its timer is due",
+        "9036952, all members but one are removed before their timers are due"})
+    void noTimerIsExpectedOfARemovedServer(long seed, String story) {
+        assertTrue(simulation.run(seed).committed() > 0, story);
     }
 
     /** Three servers and their machines. */

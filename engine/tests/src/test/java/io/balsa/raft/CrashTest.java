@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;

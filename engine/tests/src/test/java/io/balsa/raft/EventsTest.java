@@ -36,7 +36,7 @@ class EventsTest {
 
     @Test
     void eachChangeOfRoleAndLeaderIsReportedOnce() {
-        group.agent(1).publishTo(events::add);
+        group.parts(1).publishTo(events::add);
         group.elect(1);
         assertEquals(List.of("is follower in term 0", "is pre-candidate in term 0", "is candidate in term 1",
             "is leader in term 1"), all(RaftEvent.RoleChanged.class).stream().map(RaftEvent::describe).toList());
@@ -55,7 +55,7 @@ class EventsTest {
         for (int id = 1; id <= 3; id++) {
             group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(2));
         }
-        group.agent(1).publishTo(events::add);
+        group.parts(1).publishTo(events::add);
         final CompletableFuture<ChangeOutcome> upgrade = group.elect(1).change(Change.upgrade());
         group.runsUntil(upgrade::isDone, "level 2");
         group.network.cut(1, 2);
@@ -70,8 +70,8 @@ class EventsTest {
 
     @Test
     void snapshotsAreReportedWhenTheyFailAreTakenAndAreInstalled() {
-        group.agent(1).publishTo(events::add);
-        group.agent(3).publishTo(events::add);
+        group.parts(1).publishTo(events::add);
+        group.parts(3).publishTo(events::add);
         group.elect(1);
         group.network.cut(1, 3);
         commit(10);
@@ -92,7 +92,7 @@ class EventsTest {
 
     @Test
     void aFullDiskIsReportedAndItsEnd() {
-        group.agent(2).publishTo(events::add);
+        group.parts(2).publishTo(events::add);
         group.elect(1);
         group.log(2).room = RaftLog.Room.DISK_FULL;
         group.runsFor(300);
@@ -106,7 +106,7 @@ class EventsTest {
     void aMemberThatDivergesReportsBothDigests() {
         group.nodesMayStop();
         ledgers.get(2).hashIsOffBy = 5;
-        group.agent(3).publishTo(events::add);
+        group.parts(3).publishTo(events::add);
         group.elect(1);
         commit(600);
         commit(600);

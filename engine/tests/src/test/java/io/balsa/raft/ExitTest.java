@@ -16,12 +16,14 @@ import java.util.logging.Logger;
 
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The program's code calls {@link System#exit}, which waits for the hook that closes the node. */
 @Timeout(60)
+@Tag("slow")
 class ExitTest {
     private static final int STATUS = 3;
 
@@ -32,7 +34,7 @@ class ExitTest {
     @EnumSource
     void theProcessEndsWithThatStatusAndTheFilesAreClosed(Where where) throws IOException, InterruptedException {
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+            "@../node/bin/jvm.args", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
             "-cp", System.getProperty("java.class.path"), Program.class.getName(), where.name())
             .redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try {

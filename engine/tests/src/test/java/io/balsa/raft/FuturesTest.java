@@ -22,8 +22,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.raft.internal.thread.FutureThreads;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.HeldCarriers;
@@ -193,7 +194,7 @@ class FuturesTest {
     private static RaftNode<Long> start(List<Integer> members) {
         final StateMachine<Long> machine = (index, term, command, offset, length) -> index;
         return RaftNode.start(RaftConfig.of(1, members).withLimits(256, 1 << 16, 1 << 16, 64),
-            new MemoryStorage(1, new RingLog(1 << 14, 512)).reopenedAtLevel(Membership.NEWEST_LEVEL),
+            new MemoryStorage(1, new RingLog(1 << 14, 512)).reopenedAtLevel(Levels.newest()),
             new Loopback(2, 1 << 12).port(1), ExactlyOnce.of(machine, Codec.LONG));
     }
 

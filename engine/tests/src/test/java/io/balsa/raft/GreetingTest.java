@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;

@@ -11,6 +11,8 @@ import java.util.SplittableRandom;
 
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.TermRuns;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,9 @@ final class Ledger implements StateMachine<Long> {
     /** What this process was shown since it started, restored states left out. */
     final List<Long> applied = new ArrayList<>();
     int restored;
+    int released;
     boolean freezes = true;
+    boolean canWait = true;
     RuntimeException thrownByFreeze;
     Throwable thrownByView;
     IOException thrownByRestore;
@@ -62,6 +65,26 @@ final class Ledger implements StateMachine<Long> {
     }
 
     private View viewOf(List<Long> frozen) {
+        final View writer = writerOf(frozen);
+        return new View() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                writer.writeTo(out);
+            }
+
+            @Override
+            public boolean canWait() {
+                return canWait;
+            }
+
+            @Override
+            public void release() {
+                released++;
+            }
+        };
+    }
+
+    private View writerOf(List<Long> frozen) {
         return stream -> {
             if (thrownByView != null) {
                 LangUtil.rethrowUnchecked(thrownByView);

@@ -15,6 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Logger;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.status.Listeners;
+import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.spi.GuardedLogger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -24,6 +24,7 @@ class LivingClusterTest {
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=LivingClusterTest -Dseed=" + seed);
 
     @Test
+    @Tag("slow")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
     }
@@ -94,6 +95,42 @@ class LivingClusterTest {
     @DisplayName("a leader dies in the cycle in which it commits by a configuration that its follower lacks")
     void aLeaderDiesAsItCommitsByANewConfiguration() {
         assertTrue(simulation.runWithoutLink(1_163_314).committed() > 0);
+    }
+
+    @Test
+    @DisplayName("a running voter is not removed just after an election while another one is down")
+    void aRemovalJustAfterAnElectionReliesOnNoDeadVoter() {
+        assertTrue(simulation.run(8).committed() > 0);
+    }
+
+    @Test
+    @DisplayName("a wiped sole founder that founds the group again takes no part in the first founding")
+    void aSecondFoundingStaysApart() {
+        assertTrue(simulation.run(161).changes() > 0);
+    }
+
+    @Test
+    @DisplayName("a directory that was replaced is started again, and does not get its seat back")
+    void aFormerDirectoryStaysOut() {
+        assertTrue(simulation.run(24).changes() > 0);
+    }
+
+    @Test
+    @DisplayName("removed founders that are wiped and found the group again stop, and leave its members alone")
+    void aSecondFoundingUnderRemovedIdsStaysApart() {
+        assertTrue(simulation.run(14).changes() > 0);
+    }
+
+    @Test
+    @DisplayName("a majority is wiped and founds the group again, while the others crash and know of no commit")
+    void aCrashedSurvivorFollowsNoSecondFounding() {
+        assertTrue(simulation.run(44).committed() > 0);
+    }
+
+    @Test
+    @DisplayName("a learner whose naming was lost hears of its removal just after it was added again")
+    void aLateWordOfARemovalHasItsProof() {
+        assertTrue(simulation.run(9_049_017).changes() > 0);
     }
 
     @Test

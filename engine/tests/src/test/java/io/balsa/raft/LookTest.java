@@ -21,6 +21,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.apply.Look;
+import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.call.Slots;
+import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Threads;
@@ -28,6 +38,7 @@ import io.balsa.raft.testkit.SimSnapshots;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -120,7 +131,7 @@ class LookTest {
             new OffLoop(Runnable::run).new Lane(), new NodeEvents()), looks, bank, AgentGroup.noChecks(1), baton,
             () -> 0, 1,
             Long.MAX_VALUE);
-        applier.answerTo(new Proposals<>(config, null, log, null, new Slots(1), null, new Stages(() -> 0)));
+        applier.answerTo(new Proposals<>(config, null, log, null, new Slots(1), null, new Stages(() -> 0), null));
         applier.commitTo(1);
 
         final Thread formerOwner = Thread.ofPlatform().start(applier::doWork);
@@ -189,6 +200,7 @@ class LookTest {
     }
 
     @Test
+    @Tag("slow")
     void aSlowLookCostsCommandsTimeAndNoHeartbeat() {
         try (NodeGroup group = new NodeGroup(3, Duration.ofSeconds(1), Duration.ofMillis(50))) {
             final int leader = group.leader();

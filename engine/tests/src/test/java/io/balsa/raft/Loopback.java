@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -29,6 +30,7 @@ final class Loopback {
     private final int maxFrame;
     private final int ringBytes;
     private final List<Port> ports = new ArrayList<>();
+    private Port beside;
 
     Loopback(int nodes, int maxFrame) {
         this(nodes, maxFrame, RING_BYTES);
@@ -45,6 +47,13 @@ final class Loopback {
 
     Port port(int nodeId) {
         return ports.get(nodeId - 1);
+    }
+
+    /** Returns a second end with this node's id, which gets what is sent to that address. */
+    Port openBeside(int nodeId, String address) {
+        beside = new Port(nodeId, ports.size());
+        beside.at = address;
+        return beside;
     }
 
     /** From now on, frames between the two vanish, both ways. */
@@ -105,6 +114,9 @@ final class Loopback {
         final int[] lookedFor;
         /** Whether its greetings lose their flags, as those of an earlier version lack them. */
         boolean greetsWithoutFlags;
+        /** Frames of this template are accepted, and kept in {@link #held} instead of being sent. */
+        int holdsTemplate;
+        final List<byte[]> held = new ArrayList<>();
         long roundTripNs;
         volatile boolean closed;
         /** Runs in each turn of work; a test may let it throw. */
@@ -145,12 +157,18 @@ final class Loopback {
                 ((MutableDirectBuffer) buffer).putByte(offset + length - 1,
                     (byte) ~buffer.getByte(offset + length - 1));
             }
+            if (holdsTemplate != 0 && new MessageHeaderDecoder().wrap(buffer, offset).templateId() == holdsTemplate) {
+                held.add(new byte[length]);
+                buffer.getBytes(offset, held.getLast());
+                return ACCEPTED;
+            }
             if (greetsWithoutFlags) {
                 new EnvelopeEncoder().wrap((MutableDirectBuffer) buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH)
                     .reserved(0);
             }
-            final boolean isFound = port(to).at.isEmpty() || port(to).at.equals(addressOf(to));
-            if (isFound && !loses[to - 1][stream] && !port(to).inbound[stream].write(1, buffer, offset, length)) {
+            final Port target = beside != null && beside.at.equals(addressOf(to)) ? beside : port(to);
+            final boolean isFound = target.at.isEmpty() || target.at.equals(addressOf(to));
+            if (isFound && !loses[to - 1][stream] && !target.inbound[stream].write(1, buffer, offset, length)) {
                 return BACK_PRESSURED;
             }
             if (stream == APPEND) {

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
@@ -40,7 +42,7 @@ class MembersTest {
 
     /** Node 1 leads a group whose log names its members. */
     private static AgentGroup named(int nodes) {
-        final AgentGroup group = group(IntStream.range(0, nodes).map(node -> Membership.NEWEST_LEVEL).toArray());
+        final AgentGroup group = group(IntStream.range(0, nodes).map(node -> Levels.newest()).toArray());
         group.elect(1);
         group.runsUntil(() -> IntStream.rangeClosed(1, nodes).allMatch(id -> members(group, id).index() > 0
             && group.agent(id).status().commitIndex() >= members(group, 1).index()), "the log names the members");
@@ -53,7 +55,7 @@ class MembersTest {
         final AgentGroup.Answers answers = AgentGroup.offer(group.elect(1), 1, LONGEST_COMMAND);
         group.runsUntil(() -> answers.committed == 1, "it is not new");
         for (int id = 1; id <= 3; id++) {
-            runsLevel(group, id, Membership.NEWEST_LEVEL);
+            runsLevel(group, id, Levels.newest());
         }
         group.elect(1);
         group.runsFor(500);
@@ -71,6 +73,13 @@ class MembersTest {
         final CompletableFuture<Long> taken = group.agent(id).takeSnapshot();
         group.runsUntil(taken::isDone, "a snapshot is taken");
         return taken.join();
+    }
+
+    /** Node 3 gets a voter's directory whose log names another one, as former versions let a wiped founder have. */
+    private static void becomesAnUnnamedVoter(AgentGroup group) {
+        group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.FOLLOWER));
+        group.runsUntil(() -> members(group, 3).index() > 0, "it has the log");
+        group.restarts(3, new Ledger(0), storage -> storage.reopenedAs(Storage.Standing.VOTER));
     }
 
     private static void isolate(AgentGroup group, int id) {
@@ -136,7 +145,7 @@ class MembersTest {
         final AgentGroup group = named(5);
         final Membership.Entry before = members(group, 1);
         group.network.cut(3, 5);
-        group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTER));
+        becomesAnUnnamedVoter(group);
         group.runsFor(1_000);
         assertEquals(before, members(group, 3), "it may have voted for node 5, in any term");
         group.network.heal();
@@ -149,12 +158,77 @@ class MembersTest {
     }
 
     @Test
+    @DisplayName("a voter's directory whose naming is lost with its leader is named again")
+    void aDirectoryWhoseNamingWasLostIsNotTakenForReplaced() {
+        final AgentGroup group = named(5);
+        final Membership.Entry before = members(group, 1);
+        becomesAnUnnamedVoter(group);
+        IntStream.of(2, 4, 5).forEach(id -> group.network.port(1).loses[id - 1][Transport.APPEND] = true);
+        group.runsUntil(() -> members(group, 3).index() > before.index(), "it has the entry that names it");
+        final long store = members(group, 3).membership().find(3).orElseThrow().store();
+        IntStream.of(2, 4, 5).forEach(id -> IntStream.of(1, 3).forEach(other -> group.network.cut(id, other)));
+        final IntPredicate leads = id -> group.agent(id).status().role() == Role.LEADER;
+        group.runsUntil(() -> IntStream.of(2, 4, 5).anyMatch(leads), "another one leads");
+        final int leader = IntStream.of(2, 4, 5).filter(leads).findFirst().orElseThrow();
+        final CompletableFuture<ChangeOutcome> moved = group.agent(leader).change(Change.move(1, "elsewhere"));
+        group.runsUntil(moved::isDone, "a later membership is committed");
+        group.network.heal();
+        group.restarts(3, new Ledger(0));
+        group.runsUntil(() -> {
+            assertFalse(group.agent(3).status().removed());
+            return members(group, leader).membership().find(3).orElseThrow().store() == store;
+        }, "it is named again");
+    }
+
+    @Test
+    @DisplayName("leadership is handed over in a log whose indexes need more than 32 bits")
+    void aHandOverWorksBeyondFourBillionEntries() {
+        final AgentGroup group = named(3);
+        final Membership.Entry members = members(group, 1);
+        final long term = group.agent(1).status().term();
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, new Ledger(0), storage -> {
+                final Ledger empty = new Ledger(0);
+                storage.snapshots.save((1L << 32) + 7, term, empty.stateHash(), members, empty.freeze().orElseThrow());
+                return storage.reopened();
+            });
+        }
+        final CompletableFuture<Optional<String>> failure = group.elect(1).handOver(2);
+        group.runsUntil(failure::isDone, "the hand-over ends");
+        assertEquals(Optional.empty(), failure.join());
+        assertTrue(group.agent(2).status().commitIndex() > 1L << 32);
+    }
+
+    @Test
+    @DisplayName("a learner whose promotion is cancelled stays, also when the log has forgotten that it was one")
+    void aCancelledPromotionKeepsTheLearnerAfterACompaction() {
+        final AgentGroup group = named(3);
+        for (final Change change : List.of(Change.remove(3), Change.addLearner(3, ""))) {
+            final CompletableFuture<ChangeOutcome> outcome = group.agent(1).change(change);
+            group.runsUntil(outcome::isDone, change + " ends");
+        }
+        group.runsUntil(() -> members(group, 1).membership().find(3).orElseThrow().store() != Membership.ANY_STORE,
+            "its directory is named");
+        isolate(group, 3);
+        final CompletableFuture<ChangeOutcome> promoted = group.agent(1).change(Change.add(3, ""));
+        group.runsUntil(() -> members(group, 1).membership().find(3).orElseThrow().willVote(), "it is to vote");
+        AgentGroup.offer(group.agent(1), 5, LONGEST_COMMAND);
+        group.runsFor(10);
+        snapshot(group, 1);
+        group.runsUntil(() -> group.log(1).firstIndex() > members(group, 1).index(), "the log goes");
+        final CompletableFuture<ChangeOutcome> cancelled = group.agent(1).change(Change.cancel());
+        group.runsUntil(() -> cancelled.isDone() && promoted.isDone(), "both end");
+        assertEquals(Optional.of(false),
+            members(group, 1).membership().find(3).map(member -> member.votes() || member.willVote()));
+    }
+
+    @Test
     @DisplayName("what a directory grants that is not named elects no leader and raises no term")
     void aDirectoryThatIsNotNamedRaisesNoTerm() {
         final AgentGroup group = named(3);
         final long term = group.agent(2).status().term();
+        becomesAnUnnamedVoter(group);
         isolate(group, 1);
-        group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTER));
         group.runsFor(3_000);
         assertEquals(term, group.agent(2).status().term());
     }
@@ -164,7 +238,7 @@ class MembersTest {
     void anOldGreetingUndoesNoMove() {
         final AgentGroup group = named(3);
         group.network.port(3).at = "former";
-        runsLevel(group, 3, Membership.NEWEST_LEVEL);
+        runsLevel(group, 3, Levels.newest());
         group.runsFor(2_000);
         assertEquals("former", members(group, 1).membership().find(3).orElseThrow().address());
         isolate(group, 3);
@@ -219,8 +293,8 @@ class MembersTest {
     void aDirectoryThatIsNotNamedDoesNotCampaign() {
         final AgentGroup group = named(3);
         group.network.cut(2, 3); // so it is not named anew
-        group.restarts(3, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTER));
-        group.runsUntil(() -> members(group, 3).index() > 0, "it has the log");
+        becomesAnUnnamedVoter(group);
+        group.runsFor(100);
         group.network.heal();
         isolate(group, 1);
         group.runsFor(3_000);
@@ -230,7 +304,7 @@ class MembersTest {
     @Test
     @DisplayName("while one node runs an older program nothing is written that it could not read")
     void oneOlderProgramHoldsTheGroupBack() {
-        final AgentGroup group = group(Membership.NEWEST_LEVEL, Membership.NEWEST_LEVEL, 1);
+        final AgentGroup group = group(Levels.newest(), Levels.newest(), 1);
         group.elect(1);
         group.runsFor(2_000);
         for (final Change change : List.of(Change.upgrade(), Change.move(2, "elsewhere"))) {

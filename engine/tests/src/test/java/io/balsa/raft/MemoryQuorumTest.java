@@ -38,6 +38,7 @@ class MemoryQuorumTest {
 
     @Test
     @DisplayName("while only a minority lacks what it acknowledged, every seed keeps every promise")
+    @Tag("slow")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
     }

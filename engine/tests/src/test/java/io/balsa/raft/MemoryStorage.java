@@ -1,10 +1,12 @@
 package io.balsa.raft;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
@@ -22,7 +24,10 @@ final class MemoryStorage implements Storage {
     private final long boot;
     private final Set<Integer> founders;
     private final int newestLevel;
+    private boolean upgradesByItself;
     volatile boolean closed;
+    /** What the last clean stop noted; a test gives it to the next run, or another one. */
+    volatile Optional<Committed> committed = Optional.empty();
 
     MemoryStorage(int nodeId, RingLog log) {
         this(nodeId, log, 1);
@@ -55,7 +60,62 @@ final class MemoryStorage implements Storage {
 
     /** As above, by a program that knows so much. */
     MemoryStorage reopenedAtLevel(int level) {
-        return new MemoryStorage(identity, log, votes, snapshots, (boot >> 32) + 1, founders, level);
+        final MemoryStorage next =
+            new MemoryStorage(identity, log, votes, snapshots, (boot >> 32) + 1, founders, level);
+        next.upgradesByItself = upgradesByItself;
+        return next;
+    }
+
+    /** The same directory with another standing. */
+    MemoryStorage reopenedAs(Standing standing) {
+        return new MemoryStorage(identity.with(standing), log, votes, snapshots, (boot >> 32) + 1, founders,
+            newestLevel);
+    }
+
+    /** The same directory, as if today's version had formatted it for a founder. */
+    MemoryStorage foundedToday() {
+        final MemoryStorage next = reopenedAtLevel(Levels.newest());
+        next.upgradesByItself = true;
+        return next;
+    }
+
+    @Override
+    public boolean upgradesByItself() {
+        return upgradesByItself;
+    }
+
+    @Override
+    public boolean isSecondFounding() {
+        return votes.isOfSecondFounding;
+    }
+
+    @Override
+    public void markSecondFounding() {
+        votes.isOfSecondFounding = true;
+    }
+
+    @Override
+    public boolean isNamingKept() {
+        return votes.isNamingKept;
+    }
+
+    @Override
+    public void keepNaming(boolean isCommitted) {
+        votes.isNamingKept = isCommitted;
+    }
+
+    /** The same directory, in a group whose entries count so. */
+    MemoryStorage with(Durability durability) {
+        final MemoryStorage next = new MemoryStorage(identity.with(durability), log, votes, snapshots, boot >> 32,
+            founders, newestLevel);
+        next.upgradesByItself = upgradesByItself;
+        return next;
+    }
+
+    /** The same directory after a rebuild that kept only its store id, its votes and its marks. */
+    MemoryStorage emptied() {
+        return new MemoryStorage(identity.with(Standing.REBUILDING), new RingLog(log), votes, new SimSnapshots(),
+            (boot >> 32) + 1, founders, newestLevel);
     }
 
     /** An empty directory in its place, that of a server which asks to join. */
@@ -109,6 +169,16 @@ final class MemoryStorage implements Storage {
     }
 
     @Override
+    public Optional<Committed> committed() {
+        return committed;
+    }
+
+    @Override
+    public void keepCommitted(Committed entry) {
+        committed = Optional.of(entry);
+    }
+
+    @Override
     public void close() {
         log.close();
         closed = true;
@@ -122,6 +192,8 @@ final class MemoryStorage implements Storage {
         volatile CountDownLatch heldBack = new CountDownLatch(0);
         volatile Error failure;
         volatile long demotedFrom;
+        private boolean isOfSecondFounding;
+        private boolean isNamingKept;
 
         @Override
         public synchronized long currentTerm() {

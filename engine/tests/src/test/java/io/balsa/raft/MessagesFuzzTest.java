@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.core.SafetyViolation;
 import io.balsa.raft.core.TermRuns;
+import io.balsa.raft.internal.peer.ChangeFields;
+import io.balsa.raft.internal.peer.PartAssembly;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.RaftException;
@@ -20,6 +22,7 @@ import io.balsa.raft.testkit.fuzz.Allocation;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
 import io.balsa.raft.testkit.fuzz.Pieces;
 import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.ChangeVerdict;
 import io.balsa.raft.wire.Wish;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +74,7 @@ class MessagesFuzzTest {
                 out.heartbeat(0, 1, 5, 0, 0, 0);
                 out.readmission(0, 1, 1);
                 out.readAnswer(0, 1, 1);
+                out.changeAnswer(0, 1, 1, ChangeVerdict.REFUSED, 0, new byte[3]);
             }),
             peer.says(out -> out.requestVote(0, 1, 1, 1, false, true, 1_001)),
             peer.hello(Wish.NOTHING, BooleanType.YES, "moved")).map(Pieces::join).toList(), 2_000);
@@ -110,6 +114,7 @@ class MessagesFuzzTest {
             close.says(out -> {
                 out.readQuestion(0, 1);
                 out.clock(0, 1_000);
+                out.changeRequest(0, 1, 1, 1, 1, ChangeFields.of(Change.replace(3, 4, "d")));
                 out.requestVote(0, 2, last, 1, true, false, 0);
             }),
             new ScriptedPeer(3).says(out -> out.snapshotResult(0, 1, snapshot.index(), snapshot.contentHash(), 9, 1)),

@@ -22,11 +22,14 @@ class MutationGateTest {
     @TempDir
     private Path folder;
 
-    private Executable planting(String change, String killer) throws IOException {
+    private MutationGate gate(String change, String killer) throws IOException {
         Files.writeString(folder.resolve("one.mutant"), "mutant X1: a title\n  A story.\nsource: Balsa\nkilled by "
             + killer + "\nin core/Electorate.java\n" + change);
-        return new MutationGate("io.balsa.raft", folder).everyMutantIsKilled().findFirst().orElseThrow()
-            .getExecutable();
+        return new MutationGate("io.balsa.raft", folder);
+    }
+
+    private Executable planting(String change, String killer) throws IOException {
+        return gate(change, killer).everyMutantIsKilled().findFirst().orElseThrow().getExecutable();
     }
 
     private void assertNotKilled(String why, String change, String killer) throws IOException {
@@ -71,6 +74,25 @@ class MutationGateTest {
             ": mutant X1 quotes lines of core/Electorate.java that are there 0 times, from \"return 7;\"";
         assertNotKilled(folder.resolve("one.mutant") + why, "- return 7;\n+ return 8;",
             "core.ElectionTest.aDenialIsNoVote");
+    }
+
+    /** {@link MutantsTest} checks this too, but the default build leaves it out. */
+    @Test
+    void theQuotesOfTheEngineAreCurrent() throws IOException {
+        new MutationGate("io.balsa.raft").checkReferences();
+    }
+
+    @Test
+    @DisplayName("outdated quotes and names are found without planting anything")
+    void outdatedReferencesAreFound() throws IOException {
+        final String killer = "core.ElectionTest.aDenialIsNoVote";
+        gate(MAJORITY + "+ return noSuchName;", killer).checkReferences();
+
+        final Throwable quote = assertThrows(AssertionError.class, gate("- return 7;", killer)::checkReferences);
+        assertTrue(quote.getMessage().contains("mutant X1 quotes lines of core/Electorate.java"), quote.getMessage());
+        final Throwable name =
+            assertThrows(AssertionError.class, gate(MAJORITY, "core.ElectionTest.noSuchTest")::checkReferences);
+        assertTrue(name.getMessage().contains("has 0 methods noSuchTest"), name.getMessage());
     }
 
     @Test

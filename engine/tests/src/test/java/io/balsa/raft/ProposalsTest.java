@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -15,6 +16,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,7 +43,7 @@ class ProposalsTest {
     }
 
     /** Counts an answer of whatever kind. */
-    private final class Counting implements Completion<Long>, ReadCompletion {
+    private class Counting implements Completion<Long>, ReadCompletion {
         private final AtomicInteger mine = new AtomicInteger();
 
         private void answered() {
@@ -89,6 +91,35 @@ class ProposalsTest {
         agent.doWork(++nowNs);
         assertEquals(taken, answers.get());
         assertEquals(RaftNode.ACCEPTED, agent.offer(COMMAND, 0, 64, new Counting()));
+    }
+
+    @Test
+    @DisplayName("ring, slots and queues grow around the commands under way, and each caller gets its own reply")
+    void growthKeepsWhatIsUnderWay() {
+        final RaftAgent<Long> agent = alone(1 << 24, 1 << 16);
+        final int rounds = 20_000;
+        final long first = agent.status().commitIndex() + 1;
+        final List<Long> replies = new ArrayList<>();
+        for (int i = 0; i < rounds; i++) {
+            final long expected = first + i;
+            log.stalled = i >= 2_500; // the queues have wrapped by then
+            assertEquals(RaftNode.ACCEPTED, agent.offerRead(new Counting()));
+            assertEquals(RaftNode.ACCEPTED, agent.offer(COMMAND, 0, 64, new Counting() {
+                @Override
+                public void onCommitted(long index, Long reply) {
+                    replies.add(reply - expected);
+                }
+            }));
+            if (i < 2_600) {
+                agent.doWork(++nowNs);
+            }
+        }
+        log.stalled = false;
+        for (int cycle = 0; cycle < rounds && replies.size() < rounds; cycle++) {
+            agent.doWork(++nowNs);
+        }
+        assertEquals(Collections.nCopies(rounds, 0L), replies);
+        assertEquals(rounds, answers.get());
     }
 
     @Test
@@ -193,6 +224,7 @@ class ProposalsTest {
 
     @Test
     @DisplayName("stopping while threads go on offering answers all that was accepted, each once")
+    @Tag("slow")
     void stoppingWhileThreadsGoOnOffering() throws InterruptedException {
         int accepted = 0;
         for (int round = 0; round < 300; round++) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
@@ -146,6 +147,18 @@ class RaftAgentTest {
     }
 
     @Test
+    void aLeaderRefusesACommandThatItsLogHasNoMemoryFor() {
+        final AgentGroup group = group(64);
+        final RaftAgent<Long> leader = group.elect(1);
+        group.logs.forEach(log -> log.memoryBytes = 63);
+        final AgentGroup.Answers tooLong = AgentGroup.offer(leader, 1, 64);
+        final AgentGroup.Answers shorter = AgentGroup.offer(leader, 1, 16);
+        group.runsUntil(() -> shorter.committed == 1, "the next command commits");
+        assertEquals(1, tooLong.rejected);
+        assertEquals(Role.LEADER, leader.status().role());
+    }
+
+    @Test
     @DisplayName("where all disks are full the leader stays, refuses commands and serves reads, until there is room")
     void onAFullDiskTheLeaderRefusesCommands() {
         final AgentGroup group = group(64);
@@ -257,14 +270,15 @@ class RaftAgentTest {
     void aReadWaitsForTheStateMachine() {
         final long[] nowNs = {0};
         final long[] applied = {0};
-        final RaftAgent<Long> alone = new RaftAgent<>(RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14,
-            1024), new MemoryStorage(1, new RingLog(256, 64)), new Loopback(1, 4 << 10).port(1),
+        final RaftConfig config = RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14, 1024);
+        final MemoryStorage storage = new MemoryStorage(1, new RingLog(256, 64));
+        final Wiring<Long> parts = new Wiring<>(config, storage, storage.votes(), new Loopback(1, 4 << 10).port(1),
             (index, term, command, offset, length) -> {
                 nowNs[0] += 1_000_000_000; // slower than any budget: one entry in a cycle
                 applied[0] = index;
                 return index;
-            }, Runnable::run, new SplittableRandom(1), 0, () -> nowNs[0],
-            Long.MAX_VALUE);
+            }, Runnable::run, new SplittableRandom(1), 0, () -> nowNs[0], Long.MAX_VALUE);
+        final RaftAgent<Long> alone = new RaftAgent<>(parts);
         while (alone.status().appliedIndex() == 0) {
             alone.doWork(++nowNs[0]);
         }

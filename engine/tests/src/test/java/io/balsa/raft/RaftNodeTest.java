@@ -20,6 +20,7 @@ import io.balsa.raft.spi.RaftException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -193,6 +194,7 @@ class RaftNodeTest {
 
     @Test
     @DisplayName("while a vote is being forced nothing is committed, read or answered on the strength of it")
+    @Tag("slow")
     void nothingIsAnsweredWhileTheVoteIsBeingForced() throws InterruptedException {
         final CountDownLatch heldBack = new CountDownLatch(1);
         storage.votes.heldBack = heldBack;

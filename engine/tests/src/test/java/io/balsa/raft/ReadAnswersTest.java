@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class ReadAnswersTest {
     private final AgentGroup group = new AgentGroup(5, 1024, 256, 64 << 10, id -> new Ledger(0));
 
     private void restart(int id) {
-        group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Membership.NEWEST_LEVEL));
+        group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.newest()));
     }
 
     @Test

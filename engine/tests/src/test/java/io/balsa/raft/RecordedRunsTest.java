@@ -22,6 +22,7 @@ import io.balsa.raft.testkit.Seeds;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.page.GoldenPlay;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ class RecordedRunsTest {
     private Path dir;
 
     @Test
+    @Tag("slow")
     void recordingChangesNoRun() {
         final Simulation<Long> plain = Simulation.ofRegisters().withGroupSizes(3);
         long seed = 1;

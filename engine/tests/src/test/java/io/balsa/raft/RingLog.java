@@ -29,8 +29,12 @@ final class RingLog implements RaftLog {
     volatile boolean broken;
     volatile boolean misplaces;
     volatile boolean cannotSay;
+    /** Memory is refused for longer commands. */
+    volatile int memoryBytes = Integer.MAX_VALUE;
     volatile boolean failsToClose;
     volatile boolean closed;
+    boolean inBatch;
+    int appendedInBatches;
 
     RingLog(int entries, int maxCommandLength) {
         final int capacity = BitUtil.findNextPositivePowerOfTwo(entries);
@@ -80,6 +84,9 @@ final class RingLog implements RaftLog {
         if (cannotSay) {
             throw new StorageException("the disk does not answer");
         }
+        if (commandBytes > memoryBytes) {
+            throw new OutOfMemoryError("Cannot reserve direct buffer memory");
+        }
         return commandBytes > roomBytes ? Room.DISK_FULL : room;
     }
 
@@ -88,12 +95,23 @@ final class RingLog implements RaftLog {
         if (broken) {
             throw new StorageException("the disk is gone");
         }
+        appendedInBatches += inBatch ? 1 : 0;
         final int at = (int) ++lastIndex & mask;
         term[at] = entryTerm;
         kind[at] = entryKind;
         length[at] = commandLength;
         bytes.putBytes(at * entryBytes, command, offset, commandLength);
         return misplaces ? lastIndex + 1 : lastIndex;
+    }
+
+    @Override
+    public void beginBatch() {
+        inBatch = true;
+    }
+
+    @Override
+    public void endBatch() {
+        inBatch = false;
     }
 
     @Override

@@ -24,10 +24,12 @@ import io.balsa.raft.testkit.page.RunPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses pages in Chromium as a reader does. Screenshots are left in {@code target/screenshots}. */
+@Tag("slow")
 class RunPageTest {
     @TempDir
     private static Path dir;

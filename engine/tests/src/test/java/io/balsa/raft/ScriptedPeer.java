@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.BooleanType;

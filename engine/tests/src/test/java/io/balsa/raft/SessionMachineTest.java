@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
@@ -160,6 +163,16 @@ class SessionMachineTest {
         }
         open();
         assertEquals(StateMachine.NO_HASH, machine.comparedHash());
+    }
+
+    @Test
+    void theViewOfTheMachineEndsItsWaitAndIsReleased() {
+        final StateMachine.View view = machine.freeze().orElseThrow();
+        assertTrue(view.canWait());
+        ledger.canWait = false;
+        assertFalse(view.canWait());
+        view.release();
+        assertEquals(1, ledger.released);
     }
 
     @Test

@@ -19,11 +19,13 @@ class SessionSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void eachCommandIsAppliedOnceAtMost() throws InterruptedException {
         Seeds.playOrReplay(of(Registers::new), 30);
     }
 
     @Test
+    @Tag("slow")
     void alsoWithTimeAndReads() throws InterruptedException {
         Seeds.playOrReplay(of(Alarms::new).withReadings(), 15);
     }
@@ -36,6 +38,11 @@ class SessionSeedsTest {
     @Test
     void aLinkThatWidensWakesItsSender() {
         Simulation.ofRegisters().withSessions(Codec.LONG).run(601_283);
+    }
+
+    @Test
+    void aMemberWhoseSnapshotIsNotYetRestoredIsKeptFromASecondFounding() {
+        of(Registers::new).run(9_075_575);
     }
 
     /** More of the same: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=SessionSeedsTest -Dseeds=100000}. */

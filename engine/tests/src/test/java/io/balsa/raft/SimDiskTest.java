@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.VoteStore;
@@ -73,7 +73,7 @@ class SimDiskTest {
     void aConfigurationAndWhatFollowsCountInMemoryOnlyOnceItIsForced() {
         disk.format(Durability.MEMORY_QUORUM);
         final Storage storage = disk.open();
-        assertEquals(Membership.NEWEST_LEVEL, storage.newestLevel());
+        assertEquals(Levels.newest(), storage.newestLevel());
         append(storage, RaftLog.COMMAND);
         final LogEntry before = last;
         append(storage, RaftLog.CONFIGURATION);

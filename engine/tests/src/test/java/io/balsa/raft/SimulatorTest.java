@@ -50,13 +50,15 @@ class SimulatorTest {
     @CsvSource({
         "54, an entry of an older term must not be committed by counting (Figure 8)",
         "532, the same once more, later in a longer chain of leaders",
-        "525, a leader without a majority must not serve reads",
+        "776, a leader without a majority must not serve reads",
+        "3094, the same once more, soon after the start",
     })
     void rareSeed(long seed, String finding) {
         assertEquals(seed, simulation.run(seed).seed(), finding);
     }
 
     @Test
+    @Tag("slow")
     void aSeedIsOneRunFrameByFrame() {
         for (long seed = 1; seed <= 5; seed++) {
             final SimReport first = simulation.run(seed);
@@ -66,6 +68,7 @@ class SimulatorTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunMeetsFaultsAndGetsWorkDone() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertEquals(20, totals.seeds());

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import io.balsa.raft.core.Role;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -76,6 +77,7 @@ class SlowApplyTest {
 
     @Test
     @DisplayName("a follower in a slow call goes on storing and acknowledging: the others need it for their majority")
+    @Tag("slow")
     void aFollowerGoesOnAcknowledging() throws InterruptedException {
         final int leader = group.leader();
         final int slow = leader % 3 + 1;
@@ -100,6 +102,7 @@ class SlowApplyTest {
 
     @Test
     @DisplayName("all three in a slow call at once: nobody is elected, nothing is lost, each command is applied once")
+    @Tag("slow")
     void allAtOnce() throws InterruptedException {
         final int leader = group.leader();
         group.machines.forEach(machine -> machine.dwellOn(3));
@@ -122,6 +125,7 @@ class SlowApplyTest {
 
     @Test
     @DisplayName("every command takes 10 ms: no election, every answer in order, and the loop is not held up for more")
+    @Tag("slow")
     void everyCommandTakesTenMilliseconds() {
         final int leader = group.leader();
         final long[] terms = terms();
@@ -137,6 +141,7 @@ class SlowApplyTest {
 
     @Test
     @DisplayName("T-38: sixteen threads that block on a slow state machine: none waits for ever, nobody is elected")
+    @Tag("slow")
     void sixteenThreadsBlockOnASlowStateMachine() throws InterruptedException {
         final int leader = group.leader();
         final long[] terms = terms();
@@ -159,6 +164,7 @@ class SlowApplyTest {
 
     @Test
     @DisplayName("hundreds of handovers under load: in order, once, the same on all, with nothing but the node's order")
+    @Tag("slow")
     void manyHandovers() {
         group.close();
         group = new NodeGroup(3, ELECTION, Duration.ofMillis(2));

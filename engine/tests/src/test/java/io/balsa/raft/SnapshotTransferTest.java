@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.snapshot.SnapshotSender;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -265,7 +266,7 @@ class SnapshotTransferTest {
         group.snapshots(1).failReads(group.snapshots(1).newest().orElseThrow());
         group.snapshots(1).setBroken(true);
         group.network.heal();
-        group.runsUntil(() -> leader.snapshotTrouble() != null, "it is told");
+        group.runsUntil(() -> group.parts(1).snapshots.worthTelling() != null, "it is told");
         for (int ms = 0; ms < 1_000; ms++) {
             group.runsFor(1);
             assertTrue(group.snapshots(1).readsFailed() < 10, "it is not tried in each cycle");
@@ -281,14 +282,14 @@ class SnapshotTransferTest {
         nodeThreeIsBehind(MEGABYTE, 64L << 20);
         group.network.port(1).spoils[THREE] = 1;
         group.network.heal();
-        group.runsUntil(() -> group.agent(3).snapshotTrouble() != null, "it is noticed");
-        assertTrue(group.agent(3).snapshotTrouble().contains("did not arrive as node 1 announced it"),
-            group.agent(3).snapshotTrouble());
+        group.runsUntil(() -> group.parts(3).snapshots.worthTelling() != null, "it is noticed");
+        assertTrue(group.parts(3).snapshots.worthTelling().contains("did not arrive as node 1 announced it"),
+            group.parts(3).snapshots.worthTelling());
         assertEquals(0, ledgers.get(2).restored);
         assertEquals(0, group.agent(3).status().snapshots().index());
         nodeThreeHasAll(leader);
         assertTrue(sent(1) <= 2 * MEGABYTE + SLACK, "bytes on the wire: " + sent(1));
-        assertEquals(null, group.agent(3).snapshotTrouble());
+        assertEquals(null, group.parts(3).snapshots.worthTelling());
     }
 
     @Test
@@ -300,7 +301,7 @@ class SnapshotTransferTest {
         group.runsFor(3_000);
         assertEquals(0, group.agent(3).status().snapshots().installed());
         assertEquals(leader.status().term(), group.agent(3).status().term(), "it hears its leader");
-        assertTrue(group.agent(3).snapshotTrouble().contains("cannot be received now"));
+        assertTrue(group.parts(3).snapshots.worthTelling().contains("cannot be received now"));
         assertTrue(sent(1) < SLACK, "it is asked, not flooded: " + sent(1));
         group.snapshots(3).setBroken(false);
         nodeThreeHasAll(leader);

@@ -15,6 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
 
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.SimSnapshots;
@@ -143,13 +147,14 @@ class SnapshotsTest {
         assertTrue(refusal(group, 1).contains("no room"));
         commits(group, node, 20);
         assertTrue(node.status().snapshots().failure().orElseThrow().contains("no room"));
-        assertTrue(node.snapshotTrouble().startsWith("no snapshot was taken, the log keeps growing: "));
+        assertTrue(group.parts(1).snapshots.worthTelling()
+            .startsWith("no snapshot was taken, the log keeps growing: "));
         assertEquals(1, group.log(1).firstIndex());
         ledger(1).thrownByView = null;
         commits(group, node, 10);
         group.runsUntil(() -> group.log(1).firstIndex() > 20, "it is tried again by itself");
         assertFalse(node.status().snapshots().failure().isPresent());
-        assertEquals(null, node.snapshotTrouble());
+        assertEquals(null, group.parts(1).snapshots.worthTelling());
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.RowTables;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Mix;
 import org.agrona.DirectBuffer;

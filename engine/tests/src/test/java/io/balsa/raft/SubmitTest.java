@@ -22,11 +22,15 @@ import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.SubmitOutcome.Rejected;
 import io.balsa.raft.SubmitOutcome.Unknown;
+import io.balsa.raft.internal.NodeReports;
+import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.EnvelopeEncoder;
 import io.balsa.raft.wire.ForwardEncoder;
+import io.balsa.raft.wire.ForwardRefusalEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -104,6 +108,100 @@ class SubmitTest {
     }
 
     @Test
+    void aCommandThatTheLeaderHasNoMemoryForHoldsBackNoOtherOfItsOwn() {
+        startAtLevel2();
+        group.logs.forEach(log -> log.memoryBytes = 1_000);
+        final CompletableFuture<SubmitOutcome<Long>> tooLong = group.agent(1).submit(new byte[2_000], LONG);
+        final List<CompletableFuture<SubmitOutcome<Long>>> later =
+            Stream.generate(() -> group.agent(1).submit(COMMAND, LONG)).limit(20).toList();
+        group.runsFor(50);
+        assertEquals(new Rejected<Long>(Reason.OVERLOADED), tooLong.getNow(null));
+        later.forEach(outcome -> assertInstanceOf(Applied.class, outcome.getNow(null)));
+        assertApplied(20);
+    }
+
+    @Test
+    void suchACommandOfAFollowerEndsAtOnceToo() {
+        startAtLevel2();
+        group.logs.forEach(log -> log.memoryBytes = 1_000);
+        final CompletableFuture<SubmitOutcome<Long>> tooLong = group.agent(2).submit(new byte[2_000], LONG);
+        final List<CompletableFuture<SubmitOutcome<Long>>> later =
+            Stream.generate(() -> group.agent(2).submit(COMMAND, LONG)).limit(20).toList();
+        group.runsFor(50);
+        assertEquals(new Unknown<Long>(Cause.TIMEOUT), tooLong.getNow(null));
+        later.forEach(outcome -> assertInstanceOf(Applied.class, outcome.getNow(null)));
+        assertApplied(20);
+    }
+
+    @Test
+    void aFollowerWarnsOfRefusalsOnceInTenSeconds() {
+        startAtLevel2();
+        group.logs.forEach(log -> log.memoryBytes = 1_000);
+        await(group.agent(2).submit(new byte[2_000], LONG));
+        await(group.agent(2).submit(new byte[3_000], LONG));
+        final String warning = group.parts(2).submissions().worthTelling().describe();
+        assertTrue(warning.matches("the leader, node 1, .* 2000 bytes.*MaxDirectMemorySize.*"), warning);
+        group.runsFor(10_000);
+        await(group.agent(2).submit(new byte[4_000], LONG));
+        assertEquals(4_000, group.parts(2).submissions().worthTelling().commandBytes());
+    }
+
+    @Test
+    void aBusyFollowerKeepsTheWordOfItsLastCommit() {
+        startAtLevel2();
+        submit(2, LONG).orElseThrow();
+        group.log(2).room = RaftLog.Room.BUSY;
+        final CompletableFuture<SubmitOutcome<Long>> first = group.agent(2).submit(COMMAND, LONG);
+        group.cycle();
+        final CompletableFuture<SubmitOutcome<Long>> second = group.agent(2).submit(COMMAND, LONG);
+        group.runsFor(2);
+        assertEquals(3, ledgers.get(1).entries().size());
+        assertFalse(first.isDone());
+        group.log(2).room = RaftLog.Room.YES;
+        group.runsFor(2);
+        assertInstanceOf(Applied.class, second.getNow(null));
+    }
+
+    @Test
+    void anEntryMayWaitUntilItsMemberIsForgotten() {
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, machine(id), MemoryStorage::foundedToday);
+        }
+        group.elect(1);
+        submit(1, LONG).orElseThrow();
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.remove(3))));
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.remove(2))));
+        submit(1, LONG).orElseThrow();
+        await(group.agent(1).takeSnapshot()); // no configuration in the log names them any more
+        group.runsFor(10);
+        group.log(1).room = RaftLog.Room.BUSY;
+        final long before = group.log(1).lastIndex();
+        deliver(frameOf(SessionEntry.command(1, 3, new CommandId(1, 1), COMMAND)));
+        group.network.cut(1, 2);
+        group.network.cut(1, 3);
+        group.runsFor(10_000); // it forgets both after ten election timeouts
+        group.log(1).room = RaftLog.Room.YES;
+        group.runsFor(10);
+        assertEquals(before + 1, group.log(1).lastIndex());
+        submit(1, LONG).orElseThrow();
+    }
+
+    @Test
+    void suchACommandIsUnknownOnceAnotherLeaderWasSentIt() {
+        startAtLevel2();
+        submit(2, LONG).orElseThrow();
+        group.logs.forEach(log -> log.memoryBytes = 1_000);
+        group.network.port(1).loses[1][Transport.CONTROL] = true; // the refusal
+        final CompletableFuture<SubmitOutcome<Long>> tooLong = group.agent(2).submit(new byte[2_000], LONG);
+        group.runsFor(50);
+        assertFalse(tooLong.isDone());
+        group.network.heal();
+        await(group.agent(1).handOver(2));
+        group.runsFor(50);
+        assertEquals(new Unknown<Long>(Cause.TIMEOUT), tooLong.getNow(null));
+    }
+
+    @Test
     void theLongestCommandTravelsInPartsAndALongerOneIsRejected() {
         startAtLevel2();
         final int longest = MAX_COMMAND - ExactlyOnce.HEADER_BYTES;
@@ -121,6 +219,17 @@ class SubmitTest {
             .forEach(outcome -> await(outcome).orElseThrow());
         assertEquals(before + 201, group.log(1).lastIndex());
         await(group.agent(3).submit(id, COMMAND, LONG)).orElseThrow();
+    }
+
+    @Test
+    void aFollowersBurstIsAppendedInOneCycle() {
+        startAtLevel2();
+        final long before = group.log(1).lastIndex();
+        final List<CompletableFuture<SubmitOutcome<Long>>> burst =
+            Stream.generate(() -> group.agent(2).openSession(LONG)).limit(200).toList();
+        group.runsUntil(() -> group.log(1).lastIndex() > before, "the leader appends");
+        assertEquals(before + 200, group.log(1).lastIndex());
+        burst.forEach(outcome -> await(outcome).orElseThrow());
     }
 
     @Test
@@ -222,7 +331,7 @@ class SubmitTest {
         submit(3, SHORT);
         await(group.agent(3).submit(new byte[MAX_COMMAND], LONG));
         assertFalse(pending.isDone());
-        final RaftMetrics.Calls calls = group.agent(3).metrics(group.agent(3).status()).calls();
+        final RaftMetrics.Calls calls = NodeReports.metrics(group.parts(3), group.agent(3).status()).calls();
         assertEquals(List.of(1, 1L, 1L, 1L), List.of(calls.pending(), calls.committed(), calls.indeterminate(),
             calls.rejected().get(Outcome.Reason.TOO_LARGE)));
     }
@@ -296,6 +405,28 @@ class SubmitTest {
         assertApplied(1);
     }
 
+    @Test
+    void aRefusalGoesOnlyToAPeerThatAsksForItAndEndsOnlyItsOwnEntry() {
+        startAtLevel2();
+        submit(2, LONG).orElseThrow();
+        group.logs.forEach(log -> log.stalled = true);
+        final CompletableFuture<SubmitOutcome<Long>> waiting = group.agent(2).submit(COMMAND, LONG); // ticket 3
+        group.runsFor(10);
+        group.logs.forEach(log -> log.memoryBytes = 100);
+        final byte[] frame = frameOf(SessionEntry.command(1, 3, new CommandId(1, 1), new byte[100]));
+        final Loopback.Port leader = group.network.port(1);
+        leader.holdsTemplate = ForwardRefusalEncoder.TEMPLATE_ID;
+        deliver(frame);
+        assertEquals(0, leader.held.size());
+        frame[MessageHeaderEncoder.ENCODED_LENGTH + EnvelopeEncoder.reservedEncodingOffset()] = 1;
+        deliver(frame);
+        assertEquals(1, leader.held.size());
+        leader.holdsTemplate = 0;
+        deliver(frame);
+        group.runsFor(10);
+        assertFalse(waiting.isDone(), "the refusal names another origin");
+    }
+
     private void deliver(byte[] frame) {
         group.network.port(2).offer(1, Transport.APPEND, new UnsafeBuffer(frame), 0, frame.length);
         group.cycle();
@@ -320,10 +451,11 @@ class SubmitTest {
     @Test
     void aSenderOfAnotherClusterIsNamed() {
         startAtLevel2();
-        assertNull(group.agent(1).otherCluster());
+        assertNull(group.parts(1).inbox.otherCluster());
         final byte[] frame = frameOf(COMMAND);
         frame[MessageHeaderEncoder.ENCODED_LENGTH] = 0x11;
         deliver(frame);
-        assertTrue(group.agent(1).otherCluster().startsWith("node 2 of cluster 11 sends to this member of cluster 4d"));
+        assertTrue(group.parts(1).inbox.otherCluster()
+            .startsWith("node 2 of cluster 11 sends to this member of cluster 4d"));
     }
 }

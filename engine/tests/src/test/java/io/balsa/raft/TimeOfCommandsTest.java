@@ -1,16 +1,20 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks which time commands and timers get as leaders change, cycle by cycle, with clocks that the test sets. */
+/**
+ * Checks which time commands and timers get as leaders change, cycle by cycle, with clocks that the test sets. The
+ * group is at the level at which the time follows them.
+ */
 class TimeOfCommandsTest {
     private static final long NOON = 1_700_000_000_000L;
     private static final long HOUR = 3_600_000;
@@ -31,7 +35,7 @@ class TimeOfCommandsTest {
 
     private void restart(int id) {
         machines[id] = new Alarms();
-        group.restarts(id, machines[id], storage -> storage.reopenedAtLevel(Membership.NEWEST_LEVEL));
+        group.restarts(id, machines[id], storage -> storage.reopenedAtLevel(Levels.SESSIONS));
     }
 
     private void setClocks(long millis) {
@@ -114,9 +118,25 @@ class TimeOfCommandsTest {
     }
 
     @Test
+    void aLeaderSaysThatTheTimeLagsWhileTwoClocksDisagreeAndTheThirdIsAway() {
+        for (int slow = 1; slow <= 2; slow++) {
+            setClocks(NOON);
+            machines[slow].setClock(NOON - HOUR);
+            group.elect(1);
+            group.runsFor(100);
+            assertFalse(machines[1].lags());
+            assertTrue(machines[2].lags(), "a follower cannot tell");
+            group.network.cut(1, 3);
+            machines[3 - slow].setClock(NOON + HOUR);
+            group.runsUntil(machines[1]::lags, "the leader sees the lag");
+            group.network.heal();
+        }
+    }
+
+    @Test
     void commandsGoOnWhereNoFollowerTellsItsClock() {
         for (int id = 2; id <= 3; id++) {
-            group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Membership.NEWEST_LEVEL));
+            group.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.SESSIONS));
         }
         group.elect(1);
         assertEquals(0, timeOfCommandAt(1));

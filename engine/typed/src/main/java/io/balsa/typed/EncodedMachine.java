@@ -2,16 +2,25 @@ package io.balsa.typed;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
 /** Presents a typed machine to the engine, which deals in bytes. */
 class EncodedMachine<C, R, S> implements StateMachine<R> {
+    private static final System.Logger LOGGER = GuardedLogger.of(TypedNode.class);
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
         @Override
         protected Codecs<?, ?, ?> computeValue(Class<?> machine) {
@@ -27,29 +36,105 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     private final TypedMachine<C, R, S> machine;
     private final Codecs<C, R, S> codecs;
+    private final boolean keepsToLevel;
+    private final CborInput commandReader = new CborInput();
+    private final CborOutput replyScratch = new CborOutput();
+    private int level = Levels.EXACT_RECORDS;
+    private boolean hasWarnedOfForm;
+    private boolean hasWarnedOfReply;
 
-    record Codecs<C, R, S>(RecordCodec<C> commands, RecordCodec<R> replies, RecordCodec<S> states) {
+    private record Codecs<C, R, S>(RecordCodec<C> commands, RecordCodec<R> replies, RecordCodec<S> states) {
     }
 
     @SuppressWarnings("unchecked") // the codecs are made from these very type arguments
-    private EncodedMachine(TypedMachine<C, R, S> machine) {
+    private EncodedMachine(TypedMachine<C, R, S> machine, boolean keepsToLevel) {
         this.machine = machine;
+        this.keepsToLevel = keepsToLevel;
         codecs = (Codecs<C, R, S>) CODECS.get(machine.getClass());
     }
 
-    static <C, R, S> EncodedMachine<C, R, S> of(TypedMachine<C, R, S> machine) {
-        return machine instanceof Timed timed ? new WithTime<>(machine, timed) : new EncodedMachine<>(machine);
+    /**
+     * Wraps a machine.
+     *
+     * @param keepsToLevel whether to refuse a state or reply that needs a form above the group's level; otherwise it
+     *                     gets that form, as the values of {@link RecordCodec#encode} do
+     */
+    static <C, R, S> EncodedMachine<C, R, S> of(TypedMachine<C, R, S> machine, boolean keepsToLevel) {
+        return machine instanceof Timed timed ? new WithTime<>(machine, keepsToLevel, timed)
+            : new EncodedMachine<>(machine, keepsToLevel);
     }
 
-    Codecs<C, R, S> codecs() {
-        return codecs;
+    RecordCodec<C> commands() {
+        return codecs.commands;
+    }
+
+    /** Returns the codec of the replies that sessions keep. Its calls are part of {@link #apply}. */
+    Codec<R> replies() {
+        return Codec.of(this::encodeReply, codecs.replies::decode);
+    }
+
+    /** Returns the level as of the last applied entry. To be called between two commands. */
+    int level() {
+        return level;
+    }
+
+    @Override
+    public void onLevel(int newLevel) {
+        level = newLevel;
+        if (keepsToLevel && level >= Levels.SESSIONS && level < Levels.EXACT_RECORDS && !hasWarnedOfForm) {
+            hasWarnedOfForm = true;
+            warnOfForm();
+        }
+    }
+
+    private void warnOfForm() {
+        final List<String> doubts = Stream.of(codecs.commands, codecs.replies, codecs.states)
+            .flatMap(codec -> codec.doubts().stream()).distinct().toList();
+        if (!doubts.isEmpty()) {
+            LOGGER.log(Level.WARNING, machine.getClass().getName() + " has data of level " + level + ", whose form may"
+                + " lose values at " + String.join(", ", doubts) + ": stored values are read as before, so what a"
+                + " snapshot dropped is missing and members may differ (read it from an older member before it is"
+                + " restarted, and see \"Groups below level 4\" in docs/embedding.md); commands and snapshots that"
+                + " would lose a value are refused until level " + Levels.EXACT_RECORDS + ", where annotations only"
+                + " rename and supply no defaults; run this version on all members, ask for Change.upgrade(), and"
+                + " take a snapshot on each");
+        }
     }
 
     @Override
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
+        return machine.apply(index, decode(command, offset, length, commandReader));
+    }
+
+    @Override
+    public String describe(DirectBuffer command, int offset, int length) {
+        return String.valueOf(decode(command, offset, length, new CborInput()));
+    }
+
+    private C decode(DirectBuffer command, int offset, int length, CborInput reader) {
+        final byte[] array = command.byteArray();
+        if (array != null) {
+            return codecs.commands.decode(array, command.wrapAdjustment() + offset, length, reader);
+        }
         final byte[] bytes = new byte[length];
         command.getBytes(offset, bytes);
-        return machine.apply(codecs.commands.decode(bytes));
+        return codecs.commands.decode(bytes);
+    }
+
+    private byte[] encodeReply(R reply) {
+        try {
+            if (level >= Levels.EXACT_RECORDS) {
+                return codecs.replies.encodeExact(reply, replyScratch);
+            }
+            return keepsToLevel ? codecs.replies.encodeFormer(reply, false) : codecs.replies.encode(reply);
+        } catch (IllegalArgumentException e) {
+            if (!hasWarnedOfReply) {
+                hasWarnedOfReply = true;
+                LOGGER.log(Level.WARNING, "a reply of " + machine.getClass().getName() + " is not kept, so a repetition"
+                    + " of its command ends as REPLY_GONE: " + e.getMessage());
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -58,9 +143,36 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     }
 
     @Override
+    public int stateHashVersion() {
+        return machine.stateHashVersion();
+    }
+
+    @Override
     public Optional<View> freeze() {
         final S state = machine.snapshot();
-        return Optional.of(out -> codecs.states.write(state, out));
+        final boolean isExact = level >= Levels.EXACT_RECORDS;
+        return Optional.of(out -> {
+            try {
+                write(state, isExact, out);
+            } catch (IllegalArgumentException e) { // the node goes on, and its log keeps what the snapshot would lose
+                throw new StorageException("the state of " + machine.getClass().getName() + " cannot be stored: "
+                    + e.getMessage(), e);
+            }
+        });
+    }
+
+    private void write(S state, boolean isExact, OutputStream out) throws IOException {
+        if (!isExact) {
+            try {
+                codecs.states.writeFormer(state, out);
+                return;
+            } catch (RecordCodec.NeedsExactForm e) {
+                if (keepsToLevel) {
+                    throw e;
+                }
+            }
+        }
+        codecs.states.writeExact(state, out);
     }
 
     @Override
@@ -68,11 +180,22 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         machine.restore(codecs.states.read(state));
     }
 
+    @Override
+    public Optional<String> restoreWithLosses(InputStream state) throws IOException {
+        final PushbackInputStream in = new PushbackInputStream(state);
+        final List<String> losses = codecs.states.lossesOf(in);
+        restore(in);
+        // No program could bring back what such a snapshot dropped, so it must not keep the member from starting.
+        return losses.isEmpty() || !keepsToLevel || level >= Levels.EXACT_RECORDS ? Optional.empty()
+            : Optional.of(machine.getClass().getName() + " has a snapshot in the old form, which may have lost "
+                + String.join(", ", losses));
+    }
+
     private static final class WithTime<C, R, S> extends EncodedMachine<C, R, S> implements Timed.Delegate {
         private final Timed timed;
 
-        WithTime(TypedMachine<C, R, S> machine, Timed timed) {
-            super(machine);
+        WithTime(TypedMachine<C, R, S> machine, boolean keepsToLevel, Timed timed) {
+            super(machine, keepsToLevel);
             this.timed = timed;
         }
 

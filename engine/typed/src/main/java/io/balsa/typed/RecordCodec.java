@@ -3,83 +3,87 @@ package io.balsa.typed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.LinkedHashSet;
+import java.io.PushbackInputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Set;
+import java.util.random.RandomGenerator;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8TypeModifier;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Stores records as CBOR (RFC 8949), by Jackson. Safe for use by many threads.
+ * Stores records as CBOR (RFC 8949). Every component comes back equal, or writing throws and names the one that would
+ * not. Safe for use by many threads.
  *
- * <p>A value is a record, a sealed interface of records, an enum, a primitive or its box, {@code String},
- * {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate},
- * {@code LocalTime} or {@code LocalDateTime}; or an array, {@code List}, {@code Set}, {@code Optional} or {@code Map}
- * of values. A key is a {@code String}, {@code Integer}, {@code Long}, {@code UUID} or enum. Sets and maps keep the
- * order in which they were written. Decoding creates only these declared types. Use a {@code String} in place of
- * a {@code char[]}.
+ * <p>A value is one of these, and decoding creates only the declared types:
  *
- * <p>Records and components are stored by their simple names, so they may be added, reordered and moved. Jackson's
- * {@code @JsonTypeName} and {@code @JsonProperty} keep a stored name over a renaming, or shorten it. A component that
- * is null, an empty {@code Optional}, or a primitive zero or false is left out, and a missing one is read as that. So
- * an older program reads all values that leave the additions unused. It refuses the others: a member that skipped
- * part of a command would diverge.
+ * <ul>
+ * <li>a record, an enum, or a sealed interface of records and enums, also with type arguments;
+ * <li>a primitive or its box, {@code String}, {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code Currency} or
+ * {@code URI};
+ * <li>{@code Instant}, {@code Duration}, {@code Period}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime},
+ * {@code OffsetTime}, {@code OffsetDateTime}, {@code ZonedDateTime}, {@code Year}, {@code YearMonth}, {@code MonthDay},
+ * {@code ZoneId} or {@code ZoneOffset};
+ * <li>an array, {@code Optional}, {@code OptionalInt}, {@code OptionalLong}, {@code OptionalDouble},
+ * {@code Collection}, {@code List}, {@code ArrayList} or {@code Deque} of values;
+ * <li>a {@code Set} or {@code Map} of values, also a sequenced, linked, sorted, navigable, tree or enum one. They keep
+ * the order in which they were written, and sorted ones need the natural order. A key is any value but null;
+ * <li>a {@code TreePMap}, {@code TreePSet} or {@code TreePVector} of PCollections, also declared as {@code PSortedMap},
+ * {@code PSortedSet} or {@code PVector}. Each has the bytes of a sorted map, a sorted set or a list.
+ * </ul>
+ *
+ * <p>Records, components and constants are stored by their simple names, so they may be added, reordered and moved.
+ * The names in Jackson's {@code @JsonTypeName}, {@code @JsonProperty} and {@code @JsonAlias} keep a stored name over a
+ * renaming; its other annotations lose nothing. A component that is null, an empty optional, or a primitive zero or
+ * false is left out, and a missing one is read as that. So an older program reads all values that leave the additions
+ * unused. It refuses the others: a member that skipped part of a command would diverge. A null in place of an optional
+ * comes back as an empty one.
+ *
+ * <p>There are two forms, which the first byte tells apart. A {@link TypedNode} writes the exact form from
+ * {@link Levels#EXACT_RECORDS} on. The former one is Jackson's, with all annotations in force. {@link #encode} knows
+ * no level: it writes the former form wherever that brings the value back equal, and the exact one otherwise. A value
+ * whose annotations undo what its constructor changes keeps the former form at every level.
  *
  * @param <T> the values
  */
 public final class RecordCodec<T> implements Codec<T> {
-    /** Resolves types as the codecs do, which know {@code Optional}. */
+    /** Resolves types as the former form does, which knows {@code Optional}. */
     static final TypeFactory TYPES = TypeFactory.defaultInstance().withModifier(new Jdk8TypeModifier());
 
-    private static final List<Class<?>> PRIMITIVES =
-        List.of(boolean.class, byte.class, short.class, char.class, int.class, long.class, float.class, double.class);
+    private static final int STREAM_BYTES = 8 << 10;
+    private static final int SAMPLE_DEPTH = 6;
+    private static final int SAMPLE_ATTEMPTS = 100;
 
+    private final JavaType type;
     private final String name;
-    private final ObjectWriter writer;
-    private final ObjectReader reader;
+    private final StorableTypes types;
+    private final Shape shape;
+    private final boolean isInDoubt;
+    /** Made at its first use, which a new group never comes to. */
+    private volatile @Nullable FormerCodec former;
+    private volatile @Nullable FormerCodec formerWithGaps;
 
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
-    private interface Named {}
+    /** Thrown for a value that only the exact form brings back. */
+    static final class NeedsExactForm extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
 
-    /** Keeps a component that is declared as one record free of a name, wherever else its interface is used. */
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NONE)
-    private interface Unnamed {}
+        NeedsExactForm(String loss, @Nullable Throwable cause) {
+            super(loss + " in the form that a group below level " + Levels.EXACT_RECORDS + " stores; run this version"
+                + " on all members and ask for Change.upgrade()", cause);
+        }
+    }
 
     RecordCodec(JavaType type) {
-        final ObjectMapper mapper = mapper();
-        StorableTypes.check(type).forEach((parent, records) -> {
-            mapper.addMixIn(parent, Named.class);
-            records.forEach((stored, record) -> mapper.addMixIn(record, Unnamed.class)
-                .registerSubtypes(new NamedType(record, stored)));
-        });
+        this.type = type;
         name = type.getRawClass().getSimpleName();
-        writer = mapper.writerFor(type);
-        reader = mapper.readerFor(type);
+        types = new StorableTypes(type);
+        shape = types.shape();
+        isInDoubt = !types.doubts().isEmpty();
     }
 
     /**
@@ -91,40 +95,17 @@ public final class RecordCodec<T> implements Codec<T> {
         return new RecordCodec<>(TYPES.constructType(type));
     }
 
-    private static ObjectMapper mapper() {
-        // What was written must be readable, however long: the log and the snapshots have limits of their own.
-        final StreamReadConstraints anyLength = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE)
-            .maxNameLength(Integer.MAX_VALUE).maxNumberLength(Integer.MAX_VALUE).build();
-        final CBORFactory factory = CBORFactory.builder().streamReadConstraints(anyLength)
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // its table throws when keys of maps collide
-            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET).disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
-        final ObjectMapper mapper = CBORMapper.builder(factory)
-            .addModules(new Jdk8Module(), new JavaTimeModule(), ExactTexts.module(),
-                new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-            .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
-            .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
-            .defaultPropertyInclusion(only(JsonInclude.Include.NON_ABSENT))
-            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS, SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
-                SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
-        PRIMITIVES.forEach(type -> mapper.configOverride(type).setIncludeAsProperty(
-            only(JsonInclude.Include.NON_DEFAULT)));
-        return mapper;
-    }
-
-    private static JsonInclude.Value only(JsonInclude.Include components) {
-        return JsonInclude.Value.construct(components, JsonInclude.Include.ALWAYS);
-    }
-
+    /**
+     * Returns the bytes of a value.
+     *
+     * @throws IllegalArgumentException that names the component which would not come back equal
+     */
     @Override
     public byte[] encode(T value) {
         try {
-            return writer.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(name + " cannot be written: " + e.getOriginalMessage(), e);
+            return encodeFormer(value, false);
+        } catch (NeedsExactForm e) {
+            return encodeExact(value);
         }
     }
 
@@ -135,34 +116,204 @@ public final class RecordCodec<T> implements Codec<T> {
      */
     @Override
     public T decode(byte[] bytes) {
+        return decode(bytes, 0, bytes.length, new CborInput());
+    }
+
+    /**
+     * Returns a random value for a test. It favours edges, such as zero, the largest number, null and empty, and leaves
+     * out what the constructors refuse.
+     *
+     * @throws IllegalArgumentException when the constructors refuse all that was tried
+     */
+    public T sample(RandomGenerator random) {
+        for (int attempt = 0; attempt < SAMPLE_ATTEMPTS; attempt++) {
+            final Object value = shape.sample(random, SAMPLE_DEPTH);
+            if (value != null) {
+                return cast(value);
+            }
+        }
+        throw new IllegalArgumentException("no random " + name + " passed its constructors; write a generator for it");
+    }
+
+    /** Returns the places where the former form may lose values. */
+    List<String> doubts() {
+        return types.doubts();
+    }
+
+    /** Returns the exact form, or the former one for a value that only its annotations bring back. */
+    byte[] encodeExact(T value) {
+        return encodeExact(value, new CborOutput());
+    }
+
+    /** As above, by way of a buffer that the caller keeps. */
+    byte[] encodeExact(T value, CborOutput scratch) {
+        scratch.reset();
         try {
-            return reader.readValue(bytes);
-        } catch (IOException e) {
-            throw unreadable(e);
+            writeExact(value, scratch);
+        } catch (IllegalArgumentException refusal) {
+            return formerInstead(value, refusal);
+        }
+        return scratch.toByteArray();
+    }
+
+    private byte[] formerInstead(T value, IllegalArgumentException refusal) {
+        if (!types.isAnnotated()) {
+            throw refusal;
+        }
+        return encodeFormer(value, true);
+    }
+
+    /**
+     * Returns the former form.
+     *
+     * @param readsBack whether to decode the bytes even where the types leave no doubt
+     * @throws NeedsExactForm when that form would lose a component
+     */
+    byte[] encodeFormer(T value, boolean readsBack) {
+        if (!types.isAnnotated()) {
+            check(value, true);
+            return encodeBy(former(), value, readsBack || isInDoubt);
+        }
+        check(value, false); // a creator may undo what a constructor changes, which only reading shows
+        try {
+            return encodeBy(former(), value, true);
+        } catch (NeedsExactForm loss) {
+            try { // the program's own deserializer may need the computed properties
+                return encodeBy(formerWithGaps(), value, true);
+            } catch (NeedsExactForm again) {
+                check(value, true); // an upgrade is no advice for what the exact form refuses too
+                throw loss;
+            }
         }
     }
 
-    void write(T value, OutputStream out) throws IOException {
-        writer.writeValue(out, value);
+    private byte[] encodeBy(FormerCodec codec, T value, boolean readsBack) {
+        final byte[] bytes;
+        final Object back;
+        try {
+            bytes = codec.encode(value);
+            back = readsBack ? codec.decode(bytes, 0, bytes.length) : value;
+        } catch (RuntimeException e) {
+            throw new NeedsExactForm(e.getMessage() + ",", e);
+        } catch (StackOverflowError e) { // Jackson needs more stack for a level than the exact form does
+            throw new NeedsExactForm(name + " is nested too deep", e);
+        }
+        final String lost = Differences.first(value, back, name);
+        if (lost != null) {
+            throw new NeedsExactForm(lost + " would not come back equal", null);
+        }
+        return bytes;
     }
 
-    T read(InputStream in) throws IOException {
+    /** Decodes a part of an array, by way of a reader that the caller may keep. */
+    T decode(byte[] bytes, int offset, int length, CborInput reader) {
+        return length > 0 && bytes[offset] == (byte) Cbor.MARK ? readExact(reader.wrap(bytes, offset + 1, length - 1))
+            : cast(former().decode(bytes, offset, length));
+    }
+
+    /** As {@link #encodeExact}, to a stream. */
+    void writeExact(T value, OutputStream stream) throws IOException {
+        if (types.isAnnotated()) {
+            try {
+                check(value, true); // a stream cannot take back its first bytes
+            } catch (IllegalArgumentException refusal) {
+                stream.write(formerInstead(value, refusal));
+                return;
+            }
+        }
         try {
-            return reader.readValue(in);
-        } catch (JsonProcessingException e) {
-            throw unreadable(e);
+            writeExact(value, new CborOutput(stream, STREAM_BYTES));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
-    private IllegalArgumentException unreadable(IOException cause) {
-        final String advice = "; run the version of the program that wrote it";
-        return new IllegalArgumentException(switch (cause) {
-            case InvalidTypeIdException e ->
-                e.getBaseType().getRawClass().getSimpleName() + " has no record " + e.getTypeId() + advice;
-            case UnrecognizedPropertyException e ->
-                e.getReferringClass().getSimpleName() + " has no component " + e.getPropertyName() + advice;
-            case JsonProcessingException e -> name + " cannot be read: " + e.getOriginalMessage();
-            default -> name + " cannot be read: " + cause.getMessage();
-        }, cause);
+    /** Writes the former form, or throws {@link NeedsExactForm} before the first byte. */
+    void writeFormer(T value, OutputStream stream) throws IOException {
+        if (isInDoubt) {
+            stream.write(encodeFormer(value, true));
+        } else { // without reading back, a large state needs no heap for its bytes
+            check(value, true);
+            former().write(value, stream);
+        }
+    }
+
+    /** Returns the components that the writer of a snapshot may have lost, and leaves the stream as it was. */
+    List<String> lossesOf(PushbackInputStream in) throws IOException {
+        final byte[] first = in.readNBytes(1);
+        in.unread(first);
+        return first.length == 0 || first[0] == (byte) Cbor.MARK ? List.of() : types.losses();
+    }
+
+    T read(InputStream stream) throws IOException {
+        final PushbackInputStream in = new PushbackInputStream(stream);
+        final int first = in.read();
+        if (first != Cbor.MARK) {
+            if (first >= 0) {
+                in.unread(first);
+            }
+            return cast(former().read(in));
+        }
+        try {
+            return readExact(new CborInput(stream, STREAM_BYTES));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Runs the checks that are part of writing the exact form, and drops the bytes. */
+    private void check(T value, boolean withConstructors) {
+        final CborOutput nowhere = new CborOutput(OutputStream.nullOutputStream(), Long.BYTES);
+        if (!withConstructors) {
+            nowhere.trustConstructors();
+        }
+        writeExact(value, nowhere);
+    }
+
+    private void writeExact(T value, CborOutput out) {
+        try {
+            out.put(Cbor.MARK);
+            shape.write(value, out);
+            out.flush();
+        } catch (IllegalArgumentException | ClassCastException e) {
+            throw new IllegalArgumentException(name + " cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    private T readExact(CborInput in) {
+        try {
+            final Object value = shape.read(in);
+            in.requireEnd();
+            return cast(value);
+        } catch (StoredNames.UnknownName e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        } catch (UncheckedIOException | RaftException ofTheStream) {
+            throw ofTheStream;
+        } catch (RuntimeException e) { // the JDK's factories refuse damaged numbers and texts in many ways
+            throw new IllegalArgumentException(name + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private FormerCodec former() {
+        FormerCodec codec = former;
+        if (codec == null) { // two threads may each make one, and either will do
+            codec = new FormerCodec(type, types.sealed(), true);
+            former = codec;
+        }
+        return codec;
+    }
+
+    private FormerCodec formerWithGaps() {
+        FormerCodec codec = formerWithGaps;
+        if (codec == null) {
+            codec = new FormerCodec(type, types.sealed(), false);
+            formerWithGaps = codec;
+        }
+        return codec;
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"}) // both forms make the declared type, and null only of a written null
+    private T cast(@Nullable Object value) {
+        return (T) value;
     }
 }

@@ -1,92 +1,228 @@
 package io.balsa.typed;
 
-import java.lang.reflect.RecordComponent;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Supplier;
 
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PCollection;
+import org.pcollections.PMap;
 
-/** Checks that all values of a type come back from their bytes unchanged, and finds the sealed interfaces in it. */
+/** Checks that a type can be stored, makes its {@link Shape}, and notes where the former form may lose values. */
 final class StorableTypes {
-    private static final Set<Class<?>> KEYS = Set.of(String.class, Integer.class, Long.class, UUID.class);
-    private static final Set<Class<?>> OTHER_VALUES = Set.of(Boolean.class, Byte.class, Short.class, Character.class,
-        Float.class, Double.class, BigInteger.class, BigDecimal.class, Instant.class, Duration.class, LocalDate.class,
-        LocalTime.class, LocalDateTime.class, Void.class);
-    private static final Set<Class<?>> CONTAINERS = Set.of(List.class, Set.class, Optional.class);
+    private static final Set<Class<?>> FORMER_KEYS = Set.of(String.class, Integer.class, Long.class, UUID.class);
+    private static final Map<Class<?>, Class<?>> OPTIONAL_NUMBERS =
+        Map.of(OptionalInt.class, int.class, OptionalLong.class, long.class, OptionalDouble.class, double.class);
+    /** A linked list is the one deque that has equals and takes null. */
+    private static final Map<Class<?>, Supplier<Collection<@Nullable Object>>> COLLECTIONS = Map.of(
+        Collection.class, ArrayList::new, List.class, ArrayList::new, ArrayList.class, ArrayList::new,
+        Deque.class, LinkedList::new, Set.class, LinkedHashSet::new, SequencedSet.class, LinkedHashSet::new,
+        LinkedHashSet.class, LinkedHashSet::new, SortedSet.class, TreeSet::new, NavigableSet.class, TreeSet::new,
+        TreeSet.class, TreeSet::new);
+    private static final Map<Class<?>, Supplier<Map<Object, @Nullable Object>>> MAPS = Map.of(
+        Map.class, LinkedHashMap::new, SequencedMap.class, LinkedHashMap::new, LinkedHashMap.class, LinkedHashMap::new,
+        SortedMap.class, TreeMap::new, NavigableMap.class, TreeMap::new, TreeMap.class, TreeMap::new);
 
-    private final TypeFactory factory = TypeFactory.defaultInstance();
-    private final Set<JavaType> seen = new HashSet<>();
+    private final Map<JavaType, Shape> named = new HashMap<>();
     private final Map<Class<?>, Map<String, Class<?>>> sealed = new LinkedHashMap<>();
+    private final Set<String> doubts = new LinkedHashSet<>();
+    private final Set<String> losses = new LinkedHashSet<>();
+    private final Shape root;
+    private boolean isAnnotated;
 
-    private StorableTypes() {
+    /**
+     * Checks a type.
+     *
+     * @throws IllegalArgumentException that names the component whose type cannot be stored
+     */
+    StorableTypes(JavaType type) {
+        root = shapeOf(type, type.getRawClass().getSimpleName());
     }
 
-    /** Returns each sealed interface within the type, with its records by their stored names. */
-    static Map<Class<?>, Map<String, Class<?>>> check(JavaType root) {
-        final StorableTypes types = new StorableTypes();
-        types.visit(root, root.getRawClass().getSimpleName());
-        return types.sealed;
+    Shape shape() {
+        return root;
     }
 
-    private void visit(JavaType type, String place) {
+    /** Returns each sealed interface within the type, with its records and enums by their stored names. */
+    Map<Class<?>, Map<String, Class<?>>> sealed() {
+        return sealed;
+    }
+
+    /** Returns the places whose annotation or type may lose values in the former form, each with the reason. */
+    List<String> doubts() {
+        return List.copyOf(doubts);
+    }
+
+    /** Returns the components that an annotation can drop or alter in the former form, each with the annotation. */
+    List<String> losses() {
+        return List.copyOf(losses);
+    }
+
+    /** Returns whether an annotation makes Jackson do more than rename. */
+    boolean isAnnotated() {
+        return isAnnotated;
+    }
+
+    private Shape shapeOf(JavaType type, String place) {
         final Class<?> raw = type.getRawClass();
-        if (!seen.add(type) || raw.isPrimitive() || isKey(raw) || OTHER_VALUES.contains(raw)) {
-            return;
+        final Shape scalar = Scalars.of(raw);
+        if (scalar != null) {
+            doubtUnless(Scalars.isFormer(raw), type, place);
+            return scalar;
         }
-        if (raw.isArray() && raw != char[].class || raw == Map.class && isKey(type.getKeyType().getRawClass())) {
-            visit(type.getContentType(), place);
-        } else if (CONTAINERS.contains(raw)) {
-            visit(type.containedTypeOrUnknown(0), place);
-        } else if (raw.isRecord()) {
-            for (final RecordComponent component : raw.getRecordComponents()) {
-                visit(factory.resolveMemberType(component.getGenericType(), type.getBindings()),
-                    raw.getSimpleName() + "." + component.getName());
-            }
-        } else if (raw.isInterface() && raw.isSealed()) {
-            final Map<String, Class<?>> records = new TreeMap<>();
-            collect(raw, records);
-            sealed.put(raw, records);
-            records.values().forEach(one -> visit(factory.constructType(one), place));
-        } else {
+        if (raw.isArray()) {
+            doubtUnless(raw != char[].class, type, place);
+            return new ArrayShape(raw.getComponentType(), shapeOf(type.getContentType(), place));
+        }
+        if (raw == Optional.class || OPTIONAL_NUMBERS.containsKey(raw)) {
+            final JavaType content = raw == Optional.class ? type.containedTypeOrUnknown(0)
+                : RecordCodec.TYPES.constructType(OPTIONAL_NUMBERS.get(raw));
+            doubtUnless(raw == Optional.class && !content.hasRawClass(Optional.class), type, place);
+            return OptionalShape.of(raw, shapeOf(content, place));
+        }
+        if (COLLECTIONS.containsKey(raw) || raw == EnumSet.class) {
+            return collection(type, place, raw == List.class || raw == Set.class);
+        }
+        if (MAPS.containsKey(raw) || raw == EnumMap.class) {
+            return map(type, place, raw == Map.class);
+        }
+        final Persistent kind = Persistent.of(type);
+        if (kind != null) {
+            final JavaType plain = kind.plain(type);
+            return new PersistentShape(kind,
+                kind == Persistent.MAP ? map(plain, place, true) : collection(plain, place, true));
+        }
+        return named.containsKey(type) ? named.get(type) : declared(type, place);
+    }
+
+    private Shape declared(JavaType type, String place) {
+        final Class<?> raw = type.getRawClass();
+        if (PMap.class.isAssignableFrom(raw) || PCollection.class.isAssignableFrom(raw)) {
+            throw new IllegalArgumentException(place + ": " + type.toCanonical() + " cannot be stored; declare a"
+                + " TreePMap, TreePSet or TreePVector");
+        }
+        if (!raw.isEnum() && !raw.isRecord() && !(raw.isInterface() && raw.isSealed())) {
             throw new IllegalArgumentException(place + ": " + type.toCanonical() + " cannot be stored; use records,"
                 + " sealed interfaces of records, or the types that RecordCodec lists");
         }
+        isAnnotated |= doubts.addAll(JsonAnnotations.on(raw));
+        return raw.isEnum() ? new EnumShape(raw) : raw.isRecord() ? record(type) : choice(type, place);
     }
 
-    private static boolean isKey(Class<?> type) {
-        return type.isEnum() || KEYS.contains(type);
+    private Shape record(JavaType type) {
+        final RecordShape shape = new RecordShape(type.getRawClass());
+        named.put(type, shape);
+        losses.addAll(LossyAnnotations.on(type.getRawClass()));
+        final RecordParts parts = RecordParts.of(type.getRawClass());
+        for (int place = 0; place < parts.count(); place++) {
+            shape.define(place, shapeOf(
+                RecordCodec.TYPES.resolveMemberType(parts.component(place).getGenericType(), type.getBindings()),
+                parts.name(place)));
+        }
+        return shape;
     }
 
-    private static void collect(Class<?> parent, Map<String, Class<?>> records) {
+    private Shape choice(JavaType type, String place) {
+        final Map<String, Class<?>> byName = new TreeMap<>();
+        collect(type.getRawClass(), byName);
+        sealed.put(type.getRawClass(), byName);
+        final List<Class<?>> cases = List.copyOf(byName.values());
+        final SealedShape shape = new SealedShape(type.getRawClass(), cases);
+        named.put(type, shape);
+        for (int i = 0; i < cases.size(); i++) {
+            doubtUnless(cases.get(i).isRecord() && cases.get(i).getTypeParameters().length == 0, type, place);
+            shape.define(i, shapeOf(caseOf(type, cases.get(i)), place));
+        }
+        return shape;
+    }
+
+    /** Gives a generic case the type arguments of its interface. Those that stay open keep their bounds. */
+    private static JavaType caseOf(JavaType parent, Class<?> child) {
+        final JavaType bounded = RecordCodec.TYPES.constructType(child);
+        if (child.getTypeParameters().length == 0 || parent.getBindings().isEmpty()) {
+            return bounded;
+        }
+        try {
+            final JavaType bound = RecordCodec.TYPES.constructSpecializedType(parent, child);
+            return bound.getBindings().getTypeParameters().stream().allMatch(JavaType::isJavaLangObject) ? bounded
+                : bound;
+        } catch (IllegalArgumentException otherArguments) { // such a case is never a value of this parent
+            return bounded;
+        }
+    }
+
+    private static void collect(Class<?> parent, Map<String, Class<?>> cases) {
         for (final Class<?> child : parent.getPermittedSubclasses()) {
             if (child.isInterface() && child.isSealed()) {
-                collect(child, records);
-            } else if (child.isRecord()) {
-                final JsonTypeName named = child.getAnnotation(JsonTypeName.class);
-                final Class<?> other = records.put(named == null ? child.getSimpleName() : named.value(), child);
+                collect(child, cases);
+            } else if (child.isRecord() || child.isEnum()) {
+                final Class<?> other =
+                    cases.put(new StoredNames.Member(child.getSimpleName(), List.of(child)).stored(), child);
                 if (other != null && other != child) {
                     throw new IllegalArgumentException(child.getName() + " and " + other.getName()
                         + " would be stored under one name; rename one, or give it a @JsonTypeName");
                 }
             } else {
                 throw new IllegalArgumentException(
-                    parent.getSimpleName() + " permits " + child.getName() + "; make that a record");
+                    parent.getSimpleName() + " permits " + child.getName() + "; make that a record or an enum");
             }
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // the shape of the elements makes only constants of this enum
+    private Shape collection(JavaType type, String place, boolean isFormer) {
+        final Class<?> raw = type.getRawClass();
+        final Class element = type.getContentType().getRawClass();
+        doubtUnless(isFormer, type, place);
+        requireOrder(SortedSet.class.isAssignableFrom(raw), type.getContentType(), place);
+        return new CollectionShape(place, raw, shapeOf(type.getContentType(), place),
+            COLLECTIONS.getOrDefault(raw, () -> EnumSet.noneOf(element)));
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // the shape of the keys makes only constants of this enum
+    private Shape map(JavaType type, String place, boolean isFormer) {
+        final Class<?> raw = type.getRawClass();
+        final Class key = type.getKeyType().getRawClass();
+        doubtUnless(isFormer && (key.isEnum() || FORMER_KEYS.contains(key)), type, place);
+        requireOrder(SortedMap.class.isAssignableFrom(raw), type.getKeyType(), place);
+        return new MapShape(place, raw, shapeOf(type.getKeyType(), place), shapeOf(type.getContentType(), place),
+            MAPS.getOrDefault(raw, () -> new EnumMap(key)));
+    }
+
+    private static void requireOrder(boolean isSorted, JavaType key, String place) {
+        if (isSorted && !key.isTypeOrSubTypeOf(Comparable.class)) {
+            throw new IllegalArgumentException(place + ": " + key.toCanonical() + " has no natural order, and a"
+                + " comparator cannot be stored; implement Comparable, or declare a Map or Set");
+        }
+    }
+
+    private void doubtUnless(boolean isKept, JavaType type, String place) {
+        if (!isKept) {
+            doubts.add(place + " (" + type.getRawClass().getSimpleName() + ")");
         }
     }
 }

@@ -21,9 +21,19 @@ public interface TypedMachine<C, R, S> {
     R apply(C command);
 
     /**
-     * Returns the state as a value that later commands leave unchanged: a copy, or a persistent collection. Commands
-     * wait for this call; the value is written by another thread. {@code Map.copyOf} and {@code Set.copyOf} iterate in
-     * an order that differs between JVMs: copy into a sorted or linked collection.
+     * Applies one committed command and is told its place in the log. The engine calls this method, and by default it
+     * calls {@link #apply(Object)}. The index is equal on all members and at each replay, and rises with gaps; a
+     * restore from a backup goes on above it.
+     */
+    default R apply(long index, C command) {
+        return apply(command);
+    }
+
+    /**
+     * Returns the state as a value that later commands leave unchanged. Commands wait for this call, and another thread
+     * writes the value later. So keep a large state in persistent collections of immutable values, such as
+     * {@code TreePMap}, and return them as they are. A small state may be copied, into a sorted or linked collection:
+     * {@code Map.copyOf} and {@code Set.copyOf} iterate in an order that differs between JVMs.
      */
     S snapshot();
 
@@ -33,5 +43,10 @@ public interface TypedMachine<C, R, S> {
     /** As {@link StateMachine#stateHash()}. */
     default long stateHash() {
         return StateMachine.NO_HASH;
+    }
+
+    /** As {@link StateMachine#stateHashVersion()}: raise it whenever the hash of a state changes. */
+    default int stateHashVersion() {
+        return 0;
     }
 }

@@ -1,21 +1,19 @@
 package io.balsa.typed;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
+import io.balsa.node.BackupFile;
 import io.balsa.node.BalsaNode;
+import io.balsa.node.Rescue;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.ExactlyOnce;
-import io.balsa.raft.LookOutcome;
-import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
-import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +26,16 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the replies
  */
 public final class TypedNode<C, R> implements AutoCloseable {
-    private static final long RETRY_NS = 5_000_000;
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
 
+    private final BalsaNode member;
     private final RaftNode<R> node;
-    private final Codec<C> commands;
+    private final CommandGate<C, R> commands;
 
-    private TypedNode(RaftNode<R> node, Codec<C> commands) {
+    private TypedNode(BalsaNode member, RaftNode<R> node, EncodedMachine<C, R, ?> machine) {
+        this.member = member;
         this.node = node;
-        this.commands = commands;
+        commands = new CommandGate<>(node, machine);
     }
 
     /**
@@ -50,44 +50,47 @@ public final class TypedNode<C, R> implements AutoCloseable {
     /** As above, with other limits for the sessions. */
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
-        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine);
-        return new TypedNode<>(member.start(ExactlyOnce.of(encoded, encoded.codecs().replies(), limits)),
-            encoded.codecs().commands());
+        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, true);
+        return new TypedNode<>(member, member.start(ExactlyOnce.of(encoded, encoded.replies(), limits)), encoded);
+    }
+
+    /** As {@link Rescue#saveTo}, with a new machine of the kind that the members ran. */
+    public static <C, R, S> BackupFile rescue(Rescue rescue, Path file, TypedMachine<C, R, S> machine) {
+        // A group without a majority cannot be upgraded, so its state gets whichever form keeps it.
+        final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, false);
+        return rescue.saveTo(file, ExactlyOnce.of(encoded, encoded.replies()));
     }
 
     /** Returns the machine for the simulator and the contract suites: it takes commands of {@link RecordCodec}. */
     public static <C, R, S> StateMachine<R> stateMachine(TypedMachine<C, R, S> machine) {
-        return EncodedMachine.of(machine);
+        return EncodedMachine.of(machine, false);
     }
 
     /**
      * As {@link RaftNode#submit(byte[], Duration)}.
      *
-     * @throws IllegalArgumentException when the command cannot be written and read back; nothing was sent
+     * @throws IllegalArgumentException that names the component which would not come back equal; nothing was sent
      */
     public SubmitOutcome<R> submit(C command, Duration timeout) {
-        return node.submit(encode(command), timeout);
+        return commands.submit(null, command, timeout);
     }
 
     /** As {@link RaftNode#submit(CommandId, byte[], Duration)}. */
     public SubmitOutcome<R> submit(CommandId id, C command, Duration timeout) {
-        return node.submit(id, encode(command), timeout);
+        return commands.submit(Objects.requireNonNull(id, "id"), command, timeout);
     }
 
-    /** As {@link RaftNode#submitAsync(byte[], Duration)}. */
+    /**
+     * As {@link RaftNode#submitAsync(byte[], Duration)}. A command that cannot be stored throws as in {@code submit};
+     * one that needs an upgrade of the group fails the future with that exception.
+     */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
-        return node.submitAsync(encode(command), timeout);
+        return commands.submitAsync(null, command, timeout);
     }
 
     /** As {@link RaftNode#submitAsync(CommandId, byte[], Duration)}. */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, C command, Duration timeout) {
-        return node.submitAsync(id, encode(command), timeout);
-    }
-
-    private byte[] encode(C command) {
-        final byte[] bytes = commands.encode(Objects.requireNonNull(command, "command"));
-        commands.decode(bytes); // in the log, an unreadable command would stop every member
-        return bytes;
+        return commands.submitAsync(Objects.requireNonNull(id, "id"), command, timeout);
     }
 
     /** As {@link RaftNode#openSession}. */
@@ -99,28 +102,15 @@ public final class TypedNode<C, R> implements AutoCloseable {
      * Runs the function and returns its result. It runs between two commands, after all that were committed before
      * this call. It must change nothing, and return nothing that a later command changes. An election is waited for.
      *
-     * @throws RaftException when there is no answer within {@code timeout}, or the node is overloaded or has stopped
+     * @throws RaftException as {@link RaftNode#read} does
      */
     public <T extends @Nullable Object> T read(Supplier<T> function, Duration timeout) {
-        final long startNs = System.nanoTime();
-        while (true) {
-            final Duration left = timeout.minusNanos(System.nanoTime() - startNs);
-            final LookOutcome<T> outcome = node.look(function, Reading.ANYWHERE, left);
-            if (outcome instanceof LookOutcome.Seen<T> seen) {
-                return seen.value();
-            }
-            if (outcome instanceof LookOutcome.NotReadable<T> refused
-                && refused.reason() != Outcome.Reason.NOT_LEADER) {
-                throw new RaftException("the read was refused: " + refused.reason() + "; ask another member");
-            }
-            if (Thread.currentThread().isInterrupted()) {
-                throw new RaftException("the read was interrupted");
-            }
-            if (outcome instanceof LookOutcome.TimedOut || !left.isPositive()) {
-                throw new RaftException("the read had no answer in time; check that a majority of the members runs");
-            }
-            LockSupport.parkNanos(RETRY_NS);
-        }
+        return node.read(function, timeout);
+    }
+
+    /** As {@link BackupFile#save}; {@link io.balsa.node.Restore} founds a new group from the file. */
+    public BackupFile backup(Path file, Duration timeout) {
+        return BackupFile.save(node, member, file, timeout);
     }
 
     /** Returns the node, for status, listeners and members. Proposing raw bytes through it can stop every member. */
@@ -128,9 +118,14 @@ public final class TypedNode<C, R> implements AutoCloseable {
         return node;
     }
 
-    /** As {@link RaftNode#close}. {@link RaftNode#stop} hands leadership over first. */
+    /** As {@link RaftNode#stop}: commands under way get their outcomes, and another member leads. */
+    public void stop(Duration patience) {
+        node.stop(patience);
+    }
+
+    /** As {@link #stop}, with a patience of five seconds. {@code raft().close()} stops without waiting. */
     @Override
     public void close() {
-        node.close();
+        stop(CLOSE_PATIENCE);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,11 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Builds and tests the example as a user would: outside the checkout, with another Maven, against the jars and poms of
+ * Builds and tests the examples as a user would: outside the checkout, with another Maven, against the jars and poms of
  * this build. Its local repository links to the user's for all groups but {@code io.balsa}.
  */
 class ExampleIT {
@@ -32,14 +34,29 @@ class ExampleIT {
     private final List<Path> links = new ArrayList<>();
 
     @Test
+    @Tag("slow")
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
+        final String said = build("engine/example", LIBRARIES, "test");
+        assertTrue(said.contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0"), said);
+    }
+
+    @Test
+    @Tag("spring")
+    void aSpringBootServiceBuildsAndRuns() throws IOException, InterruptedException {
+        final String said = build("engine/example/spring",
+            Stream.concat(LIBRARIES.stream(), Stream.of("engine/monitor")).toList(), "package");
+        assertTrue(said.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertFalse(said.contains("Chronicle Software") || said.contains("chronicle.software"), said);
+    }
+
+    private String build(String example, List<String> libraries, String phase)
+        throws IOException, InterruptedException {
         try {
             link(Path.of(System.getProperty("outer.repository")), repository, "io");
             link(Path.of(System.getProperty("outer.repository"), "io"), repository.resolve("io"), "balsa");
-            installAll();
-            copyExample();
-            final String said = maven();
-            assertTrue(said.contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0"), said);
+            installAll(libraries);
+            copy(ROOT.resolve(example));
+            return maven(phase);
         } finally {
             for (final Path link : links) {
                 Files.delete(link);
@@ -56,10 +73,10 @@ class ExampleIT {
         }
     }
 
-    private void installAll() throws IOException {
+    private void installAll(List<String> libraries) throws IOException {
         install(ROOT.resolve("pom.xml"), "balsa", ".pom");
         install(ROOT.resolve("engine/bom/pom.xml"), "bom", ".pom");
-        for (final String library : LIBRARIES) {
+        for (final String library : libraries) {
             final Path module = ROOT.resolve(library);
             final String name = module.getFileName().toString();
             final Path jar = module.resolve("target/" + name + "-" + VERSION + ".jar");
@@ -76,8 +93,7 @@ class ExampleIT {
         Files.copy(file, folder.resolve(name + "-" + VERSION + suffix));
     }
 
-    private void copyExample() throws IOException {
-        final Path example = ROOT.resolve("engine/example");
+    private void copy(Path example) throws IOException {
         Files.copy(example.resolve("pom.xml"), project.resolve("pom.xml"));
         try (Stream<Path> sources = Files.walk(example.resolve("src"))) {
             for (final Path source : sources.toList()) {
@@ -86,9 +102,9 @@ class ExampleIT {
         }
     }
 
-    private String maven() throws IOException, InterruptedException {
+    private String maven(String phase) throws IOException, InterruptedException {
         final List<String> command = new ArrayList<>(
-            List.of(System.getProperty("outer.maven") + "/bin/mvn", "-B", "-Dmaven.repo.local=" + repository, "test"));
+            List.of(System.getProperty("outer.maven") + "/bin/mvn", "-B", "-Dmaven.repo.local=" + repository, phase));
         if ("offline=true".equals(System.getProperty("outer.mode"))) {
             command.add("--offline");
         }
@@ -99,7 +115,7 @@ class ExampleIT {
         final ProcessBuilder builder = new ProcessBuilder(command).directory(project.toFile())
             .redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 " + System.getProperty("outer.trust"));
         final Process process = builder.start();
         try {
             final boolean succeeded = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;

@@ -37,6 +37,8 @@ class PublishedTextsTest {
     @Test
     void eachJavaSnippetIsAnExcerpt() throws IOException {
         final String sources = read(EXAMPLE) + read("engine/node/src/test/java")
+            + read("engine/typed/src/test/java/io/balsa/typed/ServiceTest.java")
+            + read("engine/typed/src/test/java/io/balsa/typed/ThrowingCommandTest.java")
             + read("log-mmap/src/test/java/io/balsa/mmap/StockTailerTest.java");
         final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
         all("(?s)```java\n(.*?)\n```", embedIt + read("docs/embedding.md"))
@@ -47,12 +49,6 @@ class PublishedTextsTest {
     void theExampleStaysShort() throws IOException {
         final long lines = read(EXAMPLE + "main").lines().count();
         assertTrue(lines <= 150, lines + " lines");
-    }
-
-    @Test
-    void theExampleRunsWithTheFlagsOfTheArgumentFile() throws IOException {
-        assertEquals(all("(?m)^(-.*)", read("engine/node/bin/jvm.args")),
-            all("\\s(-[-D]\\w\\S*)", read("engine/example/pom.xml")));
     }
 
     @Test

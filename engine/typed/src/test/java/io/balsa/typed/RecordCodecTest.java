@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -71,7 +72,7 @@ class RecordCodecTest {
     record Loose(List<Object> things) {
     }
 
-    record Keyed(Map<Derived, String> names) {
+    record Keyed(SortedMap<Derived, String> names) {
     }
 
     sealed interface Twins {
@@ -148,7 +149,7 @@ class RecordCodecTest {
     @Test
     void aTypeThatCannotBeStoredIsNamed() {
         assertTrue(refusal(() -> RecordCodec.of(Loose.class)).startsWith("Loose.things: java.lang.Object cannot"));
-        assertTrue(refusal(() -> RecordCodec.of(Keyed.class)).startsWith("Keyed.names: java.util.Map<"));
+        assertTrue(refusal(() -> RecordCodec.of(Keyed.class)).matches("Keyed.names: .* has no natural order.*"));
         assertTrue(refusal(() -> RecordCodec.of(Twins.class)).contains("stored under one name"));
     }
 }

@@ -9,14 +9,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.IntFunction;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Timed;
+import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +70,31 @@ class TypedNodeTest {
         }
     }
 
+    record Count(String name) {
+    }
+
+    record Counted(Map<String, Integer> byName) {
+    }
+
+    private static final class Counts implements TypedMachine<Count, Integer, Counted> {
+        private Map<String, Integer> byName = new LinkedHashMap<>();
+
+        @Override
+        public Integer apply(Count count) {
+            return byName.merge(count.name(), 1, Integer::sum);
+        }
+
+        @Override
+        public Counted snapshot() {
+            return new Counted(new LinkedHashMap<>(byName));
+        }
+
+        @Override
+        public void restore(Counted state) {
+            byName = state.byName();
+        }
+    }
+
     @Test
     void aTimedMachineAndItsSessionsComeBackFromASnapshot() {
         final Stamp stamp = new Stamp(List.of("ada"));
@@ -92,6 +123,39 @@ class TypedNodeTest {
             node.raft().close();
             assertEquals("the read was refused: STOPPED; ask another member",
                 assertThrows(RaftException.class, () -> node.read(() -> 1, PATIENCE)).getMessage());
+        }
+    }
+
+    @Test
+    void theFirstCommandsOfANewGroupWaitForItsLevelAndKeepEveryComponent() {
+        final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1,
+            "127.0.0.1:" + FreePorts.neighbours(2));
+        final IntFunction<TypedNode<Bank.Open, Bank.Account>> start = id -> TypedNode
+            .start(BalsaNode.of(id, members, dir.resolve("n" + id)).bootstrap(true), new Bank());
+        final Bank.Open open = new Bank.Open("ada", 500, "5e88");
+        try (TypedNode<Bank.Open, Bank.Account> first = start.apply(0)) {
+            final SubmitOutcome<Bank.Account> noLeader = new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER);
+            assertEquals(noLeader, first.submit(open, Duration.ofMillis(30)));
+            assertEquals(noLeader, first.submitAsync(open, Duration.ofMillis(30)).join());
+            final CompletableFuture<SubmitOutcome<Bank.Account>> early = first.submitAsync(open, PATIENCE);
+            try (TypedNode<Bank.Open, Bank.Account> second = start.apply(1)) {
+                assertEquals(new Bank.Account(100, 500, "5e88"), second.submit(open, PATIENCE).orElseThrow());
+                assertEquals(new Bank.Account(100, 500, "5e88"), early.join().orElseThrow());
+                first.raft().close();
+                second.raft().close();
+            }
+        }
+    }
+
+    @Test
+    void aNullKeyFailsTheSnapshotByNameAndTheNodeGoesOn() {
+        final Counts counts = new Counts();
+        try (TypedNode<Count, Integer> node = TypedNode.start(BalsaNode.development(dir), counts)) {
+            node.submit(new Count(null), PATIENCE).orElseThrow();
+            assertEquals("no snapshot was taken: the state of " + Counts.class.getName() + " cannot be stored: Counted"
+                + " cannot be written: Counted.byName has a null key; remove it, and refuse it where it enters",
+                assertThrows(CompletionException.class, node.raft().takeSnapshot()::join).getCause().getMessage());
+            assertEquals(2, node.submit(new Count(null), PATIENCE).orElseThrow());
         }
     }
 }

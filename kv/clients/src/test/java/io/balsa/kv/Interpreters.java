@@ -22,12 +22,18 @@ final class Interpreters {
         return process(System.getProperty("python", "python3"), SCRIPTS.resolve("python").resolve(script), arguments);
     }
 
+    /** Uses the Python that the property {@code python.rq} names: by default the one of Debian's python3-rq. */
+    static ProcessBuilder pythonWithRq(String script, List<String> arguments) {
+        return process(System.getProperty("python.rq", "/usr/bin/python3"), SCRIPTS.resolve("python").resolve(script),
+            arguments);
+    }
+
     /** Installs the libraries with npm on first use. */
     static synchronized ProcessBuilder node(String script, List<String> arguments) throws IOException {
         if (!installed) {
             final Process npm = new ProcessBuilder("npm", "install", "--no-audit", "--no-fund", "--ignore-scripts",
                 "--prefix", NPM_PREFIX.toString(), "ioredis@6.2.0", "redis@6.4.0", "redlock@4.2.0",
-                "rate-limiter-flexible@11.6.2").redirectErrorStream(true).start();
+                "rate-limiter-flexible@11.6.2", "bullmq@6.9.0").redirectErrorStream(true).start();
             final String output = new String(npm.getInputStream().readAllBytes(), UTF_8);
             assertEquals(0, npm.onExit().join().exitValue(), output);
             installed = true;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 record Installation(Path root, Path javaHome) {
     /** As docs/deployment.md lists them. */
     private static final String MODULES =
-        "java.se,jdk.crypto.ec,jdk.httpserver,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
+        "java.se,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
     private static final List<String> TOOLS = List.of("bash", "cksum", "cut", "date", "dirname", "grep", "gzip", "head",
         "mv", "readlink", "rm", "sed", "tail", "tr");
 

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import io.kubernetes.client.openapi.models.V1StatefulSetSpec;
@@ -22,6 +26,13 @@ final class ManifestTest {
         assertEquals(set.getTemplate().getMetadata().getLabels(), peers.getSpec().getSelector());
         assertTrue(peers.getSpec().getPublishNotReadyAddresses());
         assertEquals("Parallel", set.getPodManagementPolicy());
+    }
+
+    @Test
+    void theImageTakesOnlyTheProgramsFolders() throws Exception {
+        assertEquals(List.of("bin", "lib", "LICENSE", "licenses"),
+            Files.readAllLines(Path.of("kubernetes/Dockerfile")).stream()
+                .filter(line -> line.matches("(COPY|ADD) .*")).map(line -> line.split(" ", -1)[1]).toList());
     }
 
     @ParameterizedTest

@@ -92,7 +92,8 @@ final class CommandsTest {
     }
 
     private static void parseRig(List<String> arguments) throws Exception {
-        if (!String.join(" ", arguments).matches("(growth \\S+|reads) \\d+")) { // the launcher handles these
+        final String ofTheLauncher = "(growth \\S+|reads) \\d+|pause (persistent|copied)( \\d+){0,3}|young( \\d+)?";
+        if (!String.join(" ", arguments).matches(ofTheLauncher)) {
             method("benchmarks.rig.Plan", "parse", List.class).invoke(null, arguments);
         }
     }
@@ -108,7 +109,9 @@ final class CommandsTest {
                 final String name = word.split("=", 2)[1].replace("*", ".*") + ".java";
                 assertTrue(CLASSES.stream().anyMatch(file -> file.getFileName().toString().matches(name)), word);
             } else {
-                assertTrue(word.matches("-D.+|-q|-am|-T1|validate|test|package|verify|install|dependency:.+"), word);
+                assertTrue(
+                    word.matches("-D.+|-q|-am|-T1|validate|test-compile|test|package|verify|install|dependency:.+"),
+                    word);
             }
         }
     }

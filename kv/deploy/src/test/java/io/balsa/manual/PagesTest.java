@@ -9,19 +9,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the links, Java blocks and lists of all pages against the checkout. */
 final class PagesTest {
     private static final String PAGES = "io.balsa.manual.Page#all";
-    private static final String JAVA =
-        Page.sources(".java").stream().map(Page::read).map(PagesTest::unindented).collect(Collectors.joining("\n"));
+    private static final List<String> JAVA = Page.sources(".java").stream().map(Page::read).toList();
+    private static final List<JavaSource> CODE = JAVA.stream().map(JavaSource::of).toList();
 
     @ParameterizedTest
     @MethodSource(PAGES)
@@ -38,16 +38,26 @@ final class PagesTest {
     @MethodSource(PAGES)
     void javaBlocksAreExcerptsOfCompiledSources(Page page) {
         assertEquals(List.of(), page.fenced(""), "name the language of each block");
-        assertEquals(List.of(),
-            page.fenced("java").stream().filter(block -> !JAVA.contains(unindented(block))).toList());
+        assertEquals(List.of(), page.fenced("java").stream().filter(block -> !isCompiled(block)).toList(),
+            "each block is whole statements or declarations of one source");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"long sum = add(1);|true", "long sum = add(1); // why|true",
+        "sum = add(1);|false", "long sum = add|false", "inLine();|false", "inBlock();|false", "inText();|false",
+        "// inLine();|false"})
+    void anExcerptIsWholeStatementsOutsideCommentsAndTexts(String excerpt, boolean accepted) {
+        final JavaSource source =
+            JavaSource.of("{ long sum = add(1); // ; inLine();\n /* ; inBlock(); */ say(\"; inText();\"); }");
+        assertEquals(accepted, source.quotes(JavaSource.of(excerpt)));
     }
 
     @ParameterizedTest
     @MethodSource(PAGES)
     void namedTestsExist(Page page) {
         assertEquals(List.of(), page.inlineCode().stream()
-            .filter(code -> code.matches("[A-Z]\\w*[a-z]\\w*(Test|IT)") && !JAVA.contains("class " + code + " "))
-            .toList());
+            .filter(code -> code.matches("[A-Z]\\w*[a-z]\\w*(Test|IT)"))
+            .filter(name -> CODE.stream().noneMatch(source -> source.declaresClass(name))).toList());
     }
 
     @Test
@@ -59,8 +69,8 @@ final class PagesTest {
 
     @Test
     void pagesThatTheCodeNamesExist() {
-        assertEquals(List.of(), Pattern.compile("docs/[\\w-]+\\.md").matcher(JAVA).results().map(MatchResult::group)
-            .filter(page -> !Files.exists(Page.ROOT.resolve(page))).toList());
+        assertEquals(List.of(), Pattern.compile("docs/[\\w-]+\\.md").matcher(String.join("\n", JAVA)).results()
+            .map(MatchResult::group).filter(page -> !Files.exists(Page.ROOT.resolve(page))).toList());
     }
 
     @Test
@@ -70,7 +80,8 @@ final class PagesTest {
             .filter(name -> !table.contains(" " + name + " ")).toList());
     }
 
-    private static String unindented(String code) {
-        return code.lines().map(String::strip).collect(Collectors.joining("\n"));
+    private static boolean isCompiled(String block) {
+        final JavaSource excerpt = JavaSource.of(block);
+        return CODE.stream().anyMatch(source -> source.quotes(excerpt));
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.kv.cli;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
+import io.balsa.cli.UsageException;
 import io.balsa.raft.spi.RaftException;
 
 /** Keys and values are bytes; a command line is text. */

@@ -10,10 +10,14 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-import com.google.gson.JsonObject;
+import io.balsa.cli.Hexadecimal;
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.StatusAnswer;
 import io.balsa.kv.Backup;
 import io.balsa.kv.RestoredCluster;
 import io.balsa.node.ExitStatus;
+import io.balsa.node.Rescue;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.LogCorruptException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,14 +29,15 @@ import picocli.CommandLine.Spec;
 
 /** The whole store in a file, and a new cluster from it. */
 @Command(name = "backup", description = "Saves the whole store to a file, or makes a new cluster from one.",
-    subcommands = {BackupCommand.Save.class, BackupCommand.Verify.class, BackupCommand.Restore.class})
+    subcommands = {BackupCommand.Save.class, BackupCommand.Verify.class, BackupCommand.Restore.class,
+        BackupCommand.Survivor.class})
 final class BackupCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "one of save, verify and restore is missing");
+        throw new ParameterException(spec.commandLine(), "one of save, verify, restore and rescue is missing");
     }
 
     @Command(name = "save", modelTransformer = ClientOptions.ForSnapshots.class,
@@ -63,19 +68,15 @@ final class BackupCommand implements Runnable {
 
         /** A node that serves and has the least else to do. */
         private String sparing(List<String> cluster) throws InterruptedException {
-            final List<NodeStatus> nodes = NodeStatus.ask(cluster, STATUS_TIMEOUT, options.credentials());
-            return Stream.of("follower", "leader")
+            final List<StatusAnswer> nodes = StatusRequests.ask(cluster, STATUS_TIMEOUT, options.credentials());
+            return Stream.of(Role.FOLLOWER, Role.LEADER)
                 .flatMap(role -> cluster.stream().filter(node -> serves(nodes.get(cluster.indexOf(node)), role)))
                 .findFirst().orElse(cluster.getFirst());
         }
 
-        private static boolean serves(NodeStatus status, String role) {
-            if (status instanceof NodeStatus.Answered answered) {
-                final JsonObject node = answered.fields();
-                return node.get("role").getAsString().equals(role) && node.get("voter").getAsBoolean()
-                    && node.get("failure").isJsonNull();
-            }
-            return false;
+        private static boolean serves(StatusAnswer answer, Role role) {
+            return answer.status().filter(node -> node.role() == role && node.voter() && node.failure() == null)
+                .isPresent();
         }
     }
 
@@ -95,6 +96,37 @@ final class BackupCommand implements Runnable {
                 Results.line(damage.getMessage());
                 return ExitStatus.NEGATIVE;
             }
+        }
+    }
+
+    @Command(name = "rescue",
+        description = "Saves to FILE all that the stopped survivor of a lost majority holds in DIR, which stays as it "
+            + "is. Acknowledged writes that had not reached it are missing. Needs room beside FILE for a copy of "
+            + "DIR and twice the data. "
+            + "Make the new cluster with 'backup restore'.")
+    static final class Survivor implements Callable<Integer> {
+        @Parameters(index = "0", paramLabel = "DIR")
+        private Path dir;
+
+        @Parameters(index = "1", paramLabel = "FILE")
+        private Path file;
+
+        @Option(names = "--old-nodes-are-stopped", description = "confirms that no node of the old cluster runs again")
+        private boolean stopped;
+
+        @Override
+        public Integer call() {
+            if (!stopped) {
+                throw new UsageException("a rescue may lack acknowledged writes, and the old cluster must never run "
+                    + "again: stop all its nodes for good, then confirm with --old-nodes-are-stopped");
+            }
+            try {
+                Results.line("rescued " + ProgressLines.during(
+                    progress -> Backup.rescue(Rescue.of(dir).oldMembersAreStopped(true), file, progress)));
+            } catch (final IllegalArgumentException e) {
+                throw new UsageException(e.getMessage());
+            }
+            return ExitStatus.OK;
         }
     }
 

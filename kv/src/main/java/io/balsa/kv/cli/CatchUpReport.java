@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-import com.google.gson.JsonParser;
+import io.balsa.cli.group.NodeStatus;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
@@ -45,8 +45,8 @@ final class CatchUpReport {
 
     private static OptionalLong askCommitIndex(String address, Credentials credentials) {
         try {
-            return OptionalLong.of(JsonParser.parseString(KvClient.status(address, ProgressLines.INTERVAL, credentials))
-                .getAsJsonObject().get("commitIndex").getAsLong());
+            return OptionalLong.of(
+                NodeStatus.parse(KvClient.status(address, ProgressLines.INTERVAL, credentials)).commitIndex());
         } catch (final KvException e) {
             return OptionalLong.empty();
         }

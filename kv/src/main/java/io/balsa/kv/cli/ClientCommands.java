@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.cli.UsageException;
 import io.balsa.kv.KvClient;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;

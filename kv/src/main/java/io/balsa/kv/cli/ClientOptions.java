@@ -2,11 +2,16 @@ package io.balsa.kv.cli;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.balsa.cli.GroupOptions;
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.Group;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvGroup;
+import io.balsa.node.GroupMembers;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** Where a command finds the cluster, and how long it may take. */
-final class ClientOptions {
+final class ClientOptions implements GroupOptions {
     private static final String CLUSTER = "--cluster";
     private static final String TIMEOUT = "--timeout";
 
@@ -53,18 +58,6 @@ final class ClientOptions {
         }
     }
 
-    /** Gives a command that changes the members more time, and says so in its help. */
-    static final class ForChanges implements IModelTransformer {
-        @Override
-        public CommandSpec transform(CommandSpec command) {
-            final OptionSpec timeout = command.findOption(TIMEOUT);
-            return command.remove(timeout).addOption(timeout.toBuilder().defaultValue("10m")
-                .description("how long to wait until the change is complete, such as 30s or 10m (default: "
-                    + "${DEFAULT-VALUE})")
-                .build());
-        }
-    }
-
     List<String> cluster() {
         return cluster(System.getenv(ENVIRONMENT));
     }
@@ -95,6 +88,11 @@ final class ClientOptions {
     /** The cluster, to ask or change who belongs to it. */
     KvGroup group() {
         return KvGroup.of(cluster(), timeout(), credentials());
+    }
+
+    @Override
+    public GroupMembers ask(Function<Group, GroupMembers> call) {
+        return call.apply(new StoreGroup(group()));
     }
 
     KvClient connect() {

@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,7 +81,7 @@ final class ClusterCommand implements Callable<Integer> {
         layout.createDirectories();
 
         final List<NodeProcess> processes = start(layout);
-        if (!awaitReady(probe, processes)) {
+        if (!awaitReady(layout, probe, processes)) {
             Messages.error("the cluster cannot serve: too few of its nodes run; see their messages above");
             stop(processes);
             return ExitStatus.FAILED;
@@ -107,7 +108,7 @@ final class ClusterCommand implements Callable<Integer> {
             synchronized (processes) {
                 processes.add(process);
             }
-            Thread.ofVirtual().name("watch-of-node-" + node).start(() -> reportExit(process));
+            Thread.ofPlatform().daemon().name("watch-of-node-" + node).start(() -> reportExit(process));
             System.out.println("node " + node + " pid " + process.pid() + " resp " + layout.respAddress(node)
                 + " raft " + layout.raftAddress(node));
         }
@@ -136,11 +137,16 @@ final class ClusterCommand implements Callable<Integer> {
             : List.of(NodeCommand.STOP_WITH_PARENT);
     }
 
-    /** Waits until a linearizable read is answered. False when too few nodes are left to ever answer one. */
-    private boolean awaitReady(ClusterProbe probe, List<NodeProcess> processes) throws InterruptedException {
+    /**
+     * Waits until a linearizable read is answered, and a new cluster has all its commands. False when too few nodes are
+     * left to ever answer one.
+     */
+    private boolean awaitReady(ClusterLayout layout, ClusterProbe probe, List<NodeProcess> processes)
+        throws InterruptedException {
         while (processes.stream().filter(NodeProcess::isAlive).count() > processes.size() / 2) {
             final Optional<ClusterProbe.Leader> leader = probe.askForLeader();
-            if (leader.isPresent()) {
+            final boolean allRun = processes.stream().filter(NodeProcess::isAlive).count() == layout.nodes();
+            if (leader.isPresent() && (leader.get().isRaised() || !allRun || !layout.upgradesByItself())) {
                 pages.announce(Math.toIntExact(leader.get().id()), tls.files().isPresent());
                 System.out.println("ready leader=" + leader.get().id() + " term=" + leader.get().term());
                 System.out.flush();

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.balsa.cli.UsageException;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.disk.OwnerOnly;
 import io.balsa.raft.spi.RaftException;
@@ -83,6 +84,13 @@ record ClusterLayout(Path dir, int nodes, int port, int raftPort) {
     List<Integer> present() {
         final boolean fresh = isFresh();
         return IntStream.range(0, nodes).filter(node -> fresh || Files.isDirectory(nodeDir(node))).boxed().toList();
+    }
+
+    /** Whether this version founded the cluster, which then gains all its commands once every node has started. */
+    boolean upgradesByItself() {
+        final long founders =
+            IntStream.range(0, nodes).filter(node -> MmapStorage.upgradesByItself(nodeDir(node))).count();
+        return founders > nodes / 2;
     }
 
     /** How many nodes a folder was made for, by the highest there is; 0 where there is none. */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.balsa.monitor.cli.HttpOptions;
+import io.balsa.cli.UsageException;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Option;
 
@@ -40,7 +40,7 @@ final class ClusterPages {
         }
         if (first != null) {
             layout.present().forEach(node -> ports.put(node, checked(first + node, layout)));
-        } else if (!off && HttpOptions.areSupported()) {
+        } else if (!off) {
             for (final int node : layout.present()) {
                 Stream.generate(() -> tryPort(0)).takeWhile(OptionalInt::isPresent).map(OptionalInt::getAsInt)
                     .filter(port -> !isForClients(port, layout) && !ports.containsValue(port))

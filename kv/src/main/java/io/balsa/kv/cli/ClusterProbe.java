@@ -5,19 +5,25 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-import com.google.gson.JsonObject;
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.NodeStatus;
+import io.balsa.cli.group.StatusAnswer;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
+import io.balsa.raft.spi.Levels;
 
 /** Finds out whether a cluster serves. */
 final class ClusterProbe {
     private static final byte[] ANY_KEY = {};
 
-    /** Who leads, and since which term. */
-    record Leader(long id, long term) {
+    /** Who leads, since which term, and whether the cluster has committed a level above the first. */
+    record Leader(long id, long term, boolean isRaised) {
+        static Leader of(NodeStatus node) {
+            return new Leader(node.id(), node.term(),
+                node.level() > Levels.FIRST && node.commitIndex() >= node.membersIndex());
+        }
     }
 
     private final List<String> addresses;
@@ -40,18 +46,8 @@ final class ClusterProbe {
         } catch (final KvException e) {
             return Optional.empty();
         }
-        return NodeStatus.ask(addresses, timeout, credentials).stream()
-            .flatMap(ClusterProbe::leaderIn)
+        return StatusAnswer.statuses(StatusRequests.ask(addresses, timeout, credentials)).stream()
+            .filter(NodeStatus::leads).map(Leader::of)
             .max(Comparator.comparingLong(Leader::term));
-    }
-
-    private static Stream<Leader> leaderIn(NodeStatus status) {
-        if (status instanceof NodeStatus.Answered answered) {
-            final JsonObject node = answered.fields();
-            if (node.get("role").getAsString().equals("leader")) {
-                return Stream.of(new Leader(node.get("id").getAsLong(), node.get("term").getAsLong()));
-            }
-        }
-        return Stream.empty();
     }
 }

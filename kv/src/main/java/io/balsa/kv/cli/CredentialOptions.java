@@ -5,8 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.resp.SmallFiles;
 import io.balsa.kv.store.User;
@@ -15,6 +18,7 @@ import picocli.CommandLine.Option;
 /** Finds how a command secures its connections and authenticates. No option takes a secret itself. */
 final class CredentialOptions {
     private static final String PASSWORD = "BALSA_PASSWORD";
+    private static final Pattern BLANK_END = Pattern.compile("^\\h|\\h$");
 
     @Option(names = "--tls", description = "speak TLS; the other --tls options imply it")
     private boolean tls;
@@ -79,15 +83,24 @@ final class CredentialOptions {
         return ClusterKey.fromEnvironment(environment).map(credentials::withClusterKey).orElse(credentials);
     }
 
-    /** Returns the one line of a file. */
+    /** Returns the one line of a file, and warns of blanks at its ends. */
     static String password(Path file) {
+        return password(file, Messages::error);
+    }
+
+    /** Keeps such blanks, since a user may have been given the password with them. */
+    static String password(Path file, Consumer<String> warnings) {
         if (!Files.exists(file)) { // the name is left out: it may be the password itself
             throw new UsageException("the password file does not exist; give the name of a file, not the password");
         }
         try {
-            final List<String> lines = SmallFiles.readSecret(file).lines().toList();
-            if (lines.size() != 1 || lines.getFirst().isEmpty() || lines.getFirst().indexOf('\uFFFD') >= 0) {
+            final List<String> lines = SmallFiles.readSecret(file).lines().filter(line -> !line.isEmpty()).toList();
+            if (lines.size() != 1 || lines.getFirst().indexOf('\uFFFD') >= 0) {
                 throw new UsageException(file + " must hold a password as one line of UTF-8 text");
+            }
+            if (BLANK_END.matcher(lines.getFirst()).find()) {
+                warnings.accept("the password in " + file + " begins or ends with a blank, which counts as part of "
+                    + "it; remove the blank unless it is meant");
             }
             return lines.getFirst();
         } catch (final IllegalArgumentException e) {

@@ -3,21 +3,17 @@ package io.balsa.kv.cli;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import io.balsa.cli.group.NodeStatus;
 import io.balsa.kv.KvException;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.raft.spi.Durability;
 
 /**
  * Decides what an empty directory is: that of a member whose disk was lost, or that of a founder. Silent peers prove
@@ -59,7 +55,7 @@ final class Discovery {
             return Optional.of(options); // the start refuses a node that is no member
         }
         for (final String peer : peers) {
-            final Optional<JsonObject> status = ask(peer).filter(its -> its.get("lastIndex").getAsLong() > 0);
+            final Optional<NodeStatus> status = ask(peer).filter(its -> its.lastIndex() > 0);
             if (status.isPresent()) {
                 hasSeenLog = true;
                 new FoundingMark(options.dir()).clear(); // or a restart beside silent peers would found a cluster
@@ -82,11 +78,11 @@ final class Discovery {
         return Optional.empty();
     }
 
-    private Optional<JsonObject> ask(String peer) {
+    private Optional<NodeStatus> ask(String peer) {
         try {
             final String status = statusAt.apply(peer);
             refusing.remove(peer);
-            return Optional.of(JsonParser.parseString(status).getAsJsonObject());
+            return Optional.of(NodeStatus.parse(status));
         } catch (final KvException e) {
             if (e instanceof KvException.Refused) {
                 refusing.add(peer);
@@ -96,11 +92,11 @@ final class Discovery {
         }
     }
 
-    private Optional<Options> rebuilt(Options options, String peer, JsonObject status) {
-        final String cluster = status.get("clusterId").getAsString();
+    private Optional<Options> rebuilt(Options options, String peer, NodeStatus status) {
+        final String cluster = status.clusterId();
         final long clusterId = Long.parseUnsignedLong(cluster, 16);
-        if (options.clusterId().orElse(clusterId) != clusterId || status.getAsJsonArray("peers").asList().stream()
-            .map(JsonElement::getAsJsonObject).noneMatch(member -> member.get("id").getAsInt() == options.id())) {
+        if (options.clusterId().orElse(clusterId) != clusterId
+            || status.peers().stream().noneMatch(member -> member.id() == options.id())) {
             sayOnce("cluster " + cluster + " at " + peer + " has no place for node " + options.id()
                 + ": check --discover, --id and --cluster-id, or add the node with --join");
             return Optional.empty();
@@ -108,7 +104,7 @@ final class Discovery {
         out.accept("directory " + options.dir() + " is empty and " + peer + " holds the log of cluster " + cluster
             + ": node " + options.id() + " is rebuilt from the others");
         return Optional.of(options.withBootstrap(false).withRebuild(true).withClusterId(clusterId)
-            .withDurability(Durability.valueOf(status.get("durability").getAsString().toUpperCase(Locale.ROOT))));
+            .withDurability(status.durability()));
     }
 
     private void sayOnce(String line) {

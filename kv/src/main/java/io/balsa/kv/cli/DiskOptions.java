@@ -4,8 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.cli.AmountConverters;
+import io.balsa.cli.ConstantName;
+import io.balsa.cli.LogWriterOption;
+import io.balsa.cli.UsageException;
 import io.balsa.kv.KvNode.DiskUse;
-import io.balsa.mmap.MmapConfig.Writer;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What a node does with its disk. */
@@ -26,21 +30,23 @@ final class DiskOptions {
         description = "one file of the log, allocated ahead: 16MiB to 1GiB, a power of two (default: 64MiB)")
     private Long logSegment;
 
-    @Option(names = "--log-writer", paramLabel = "WRITER", converter = WriterName.class,
-        description = "mapped: Chronicle Queue appends entries to its mapping, on ext4, XFS and tmpfs; calls: one "
-            + "system call writes a batch, as on all other file systems (default: mapped)")
-    private Writer logWriter;
-
     @Option(names = "--disk-stall-timeout", paramLabel = "TIME",
         description = "a leader whose own disk made nothing durable for this long steps down (default: 5s)")
     private Duration diskStallTimeout;
 
+    @Mixin
+    private final LogWriterOption logWriter = new LogWriterOption();
+
     DiskUse or(DiskUse defaults) {
+        if (logSegment != null && (logSegment < 16 * MIB || logSegment > 1_024 * MIB
+            || Long.bitCount(logSegment) != 1)) {
+            throw new UsageException("--log-segment must be a power of two from 16MiB to 1GiB, such as 64MiB");
+        }
         return new DiskUse(snapshotEvery == null ? defaults.snapshotEvery() : snapshotEvery,
             keepLog == null ? defaults.keepLog() : keepLog,
-            logSegment == null ? defaults.logSegment() : (int) Math.min(logSegment, Integer.MAX_VALUE),
+            logSegment == null ? defaults.logSegment() : logSegment.intValue(),
             diskStallTimeout == null ? defaults.stallTimeout() : diskStallTimeout,
-            logWriter == null ? defaults.logWriter() : logWriter);
+            logWriter.given().orElse(defaults.logWriter()));
     }
 
     /** The same options for another process. */
@@ -52,9 +58,7 @@ final class DiskOptions {
         if (diskStallTimeout != null) {
             arguments.addAll(List.of("--disk-stall-timeout", diskStallTimeout.toMillis() + "ms"));
         }
-        if (logWriter != null) {
-            arguments.addAll(List.of("--log-writer", ConstantName.of(logWriter)));
-        }
+        logWriter.given().ifPresent(writer -> arguments.addAll(List.of("--log-writer", ConstantName.of(writer))));
         return arguments;
     }
 
@@ -62,12 +66,6 @@ final class DiskOptions {
         if (bytes != null) {
             final boolean wholeMib = bytes > 0 && bytes % MIB == 0;
             arguments.addAll(List.of(option, wholeMib ? bytes / MIB + "MiB" : bytes.toString()));
-        }
-    }
-
-    private static final class WriterName extends ConstantName<Writer> {
-        WriterName() {
-            super(Writer.class);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.kv.cli;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.cli.ConstantName;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.raft.spi.Durability;
 import picocli.CommandLine.Option;

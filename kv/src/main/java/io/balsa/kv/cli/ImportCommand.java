@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledExecutorService;
 
+import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.RedisImport;
 import io.balsa.kv.store.User;

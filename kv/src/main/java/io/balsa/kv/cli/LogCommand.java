@@ -4,13 +4,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.balsa.kv.resp.OptionNames;
+import io.balsa.cli.group.OptionNames;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.LogVerify;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -32,9 +33,17 @@ final class LogCommand implements Runnable {
         @Parameters(paramLabel = "DIR", description = "a node's directory")
         private Path dir;
 
+        @Option(names = "--entry", paramLabel = "INDEX", description = "prints only this entry, with its command")
+        private Long entry;
+
         @Override
         public Integer call() {
-            LogDump.dump(dir, Results::line);
+            if (entry == null) {
+                LogDump.dump(dir, Results::line);
+            } else if (!LogDump.dumpEntry(dir, entry, Results::line)) {
+                Messages.error("the log in " + dir + " has no entry " + entry + "; `balsa log stats` gives its range");
+                return ExitStatus.NEGATIVE;
+            }
             return ExitStatus.OK;
         }
     }

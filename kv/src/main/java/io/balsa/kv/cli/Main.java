@@ -3,13 +3,19 @@ package io.balsa.kv.cli;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.Set;
 
+import io.balsa.cli.AmountConverters;
+import io.balsa.cli.CompletionCommand;
+import io.balsa.cli.GroupOptions;
+import io.balsa.cli.KeygenCommand;
+import io.balsa.cli.LeaderCommand;
+import io.balsa.cli.MemberCommand;
+import io.balsa.cli.ProcessDefaults;
+import io.balsa.cli.UsageException;
 import io.balsa.kv.KvException;
 import io.balsa.node.ExitStatus;
-import io.balsa.node.ShutdownLogging;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine;
@@ -65,14 +71,7 @@ public final class Main implements Runnable {
 
     /** Runs one command and ends the process with its exit status. */
     public static void main(String[] args) {
-        // What the node itself has to say, such as how far a long recovery is, in one line like everything else.
-        System.setProperty("java.util.logging.SimpleFormatter.format", "balsa: %5$s%n");
-        System.getProperties().putIfAbsent("java.util.logging.manager", ShutdownLogging.class.getName());
-        // An address may change while a node runs; the JDK would keep an old one for 30 s.
-        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "5");
-        // The log watches its space itself; Chronicle Queue would wake a thread for that every second.
-        System.getProperties().putIfAbsent("chronicle.disk.monitor.disable", "true");
-        Locale.setDefault(Locale.ROOT); // for the messages of libraries as well
+        ProcessDefaults.apply("balsa");
         Thread.setDefaultUncaughtExceptionHandler(new LastResort());
         final Stdout stdout = Stdout.install();
         System.exit(stdout.finish(run(args)));
@@ -95,10 +94,11 @@ public final class Main implements Runnable {
      */
     static CommandLine commandLine(String... args) {
         final CommandLine balsa = new CommandLine(new Main());
-        final boolean isNamed = args.length > 0 && COMMANDS.containsKey(args[0]) && !args[0].equals("help");
+        final boolean isNamed =
+            args.length > 0 && COMMANDS.containsKey(args[0]) && !Set.of("help", "completion").contains(args[0]);
         (isNamed ? Set.of(args[0]) : COMMANDS.keySet()).forEach(name -> balsa.addSubcommand(command(name)));
         return balsa
-            .registerConverter(Duration.class, new AmountConverters.Time())
+            .registerConverter(Duration.class, new AmountConverters.ShortTime())
             .setParameterExceptionHandler(Main::reportUsage)
             .setExecutionExceptionHandler((failure, command, parsed) -> report(failure))
             .setExitCodeExceptionMapper(failure -> ExitStatus.FAILED); // what nobody foresaw is not "absent"
@@ -107,7 +107,8 @@ public final class Main implements Runnable {
     private static CommandLine command(String name) {
         final Class<?> type = COMMANDS.get(name);
         return new CommandLine(
-            type == ClientCommands.class ? CommandLine.getCommandMethods(type, name).getFirst() : type);
+            type == ClientCommands.class ? CommandLine.getCommandMethods(type, name).getFirst() : type,
+            GroupOptions.factory(ClientOptions::new));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.balsa.kv.cli;
 
-import io.balsa.kv.resp.OptionNames;
+import io.balsa.cli.group.OptionNames;
 
 /** Writes messages to stderr, one line each; stdout carries only results. */
 final class Messages {

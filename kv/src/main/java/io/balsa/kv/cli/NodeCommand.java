@@ -2,18 +2,20 @@ package io.balsa.kv.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
 
-import io.balsa.aeron.AeronConfig;
+import io.balsa.cli.Admission;
+import io.balsa.cli.ClusterKeyOptions;
+import io.balsa.cli.ClusterWait;
+import io.balsa.cli.MemberOptions;
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.Newcomer;
+import io.balsa.cli.group.OptionNames;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
@@ -21,14 +23,12 @@ import io.balsa.kv.KvGroup;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.OptionsBuilder;
-import io.balsa.kv.resp.OptionNames;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
-import io.balsa.raft.Change;
+import io.balsa.node.GroupMembers;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Storage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,7 +43,6 @@ import picocli.CommandLine.Spec;
 final class NodeCommand implements Callable<Integer> {
     /** Ends with the process that holds the other end of standard input, see {@link NodeProcess}. */
     static final String STOP_WITH_PARENT = "--stop-with-parent";
-    private static final Duration ADMISSION_TIMEOUT = Duration.ofMinutes(10);
 
     @Spec
     private CommandSpec spec;
@@ -65,22 +64,6 @@ final class NodeCommand implements Callable<Integer> {
             + "first")
     private Map<Integer, String> members = Map.of();
 
-    @Option(names = "--join", paramLabel = "HOST:PORT", split = ",",
-        description = "client addresses of a running cluster, which this node joins if it has no data. Needs --raft")
-    private List<String> join;
-
-    @Option(names = "--raft", paramLabel = "HOST:PORT",
-        description = "where peers send to this node, which uses the port and the next one (default: as --members or "
-            + "the node's data say)")
-    private String raft;
-
-    @Option(names = "--replace", paramLabel = "N",
-        description = "with --join: the member whose place the new one takes; it may be dead")
-    private Integer replace;
-
-    @Option(names = "--learner", description = "with --join: the new member is sent the log and does not vote")
-    private boolean learner;
-
     @Option(names = "--resp-port", required = true, paramLabel = "PORT", description = "where clients connect")
     private int respPort;
 
@@ -96,10 +79,6 @@ final class NodeCommand implements Callable<Integer> {
             + "a log, and is then rebuilt, or until 'balsa init' makes it a founder. Safe at every start")
     private List<String> discover = List.of();
 
-    @Option(names = "--bind", paramLabel = "HOST[:PORT]",
-        description = "where to receive from peers (default: where they send to)")
-    private String bind;
-
     @Option(names = "--resp-bind", defaultValue = "127.0.0.1", paramLabel = "HOST",
         description = "where to listen for clients (default: ${DEFAULT-VALUE})")
     private String respBind;
@@ -112,30 +91,16 @@ final class NodeCommand implements Callable<Integer> {
         description = "tells clusters apart, the same on every node (default: ${DEFAULT-VALUE})")
     private String clusterName;
 
-    @Option(names = "--rebuild",
-        description = "the directory is damaged or was wiped: set aside what it holds and let the other nodes fill it "
-            + "again; until then this node neither votes nor counts. A sound directory is left as it is. Not for two "
-            + "nodes at once")
-    private boolean rebuild;
-
-    @Option(names = "--cluster-id", paramLabel = "HEX", converter = Hexadecimal.class,
-        description = "of the cluster, as 'balsa status --json' shows it; for a wiped directory of a cluster that was "
-            + "restored from a backup or whose addresses have changed (default: follows from --cluster-name and "
-            + "--members)")
-    private Long clusterId;
-
     @Option(names = "--aeron-dir", paramLabel = "DIR",
         description = "where to make the folder of the network buffers, best in memory (default: /dev/shm where there "
             + "is one)")
     private Path aeronDir;
 
-    @Option(names = "--mtu", paramLabel = "BYTES", defaultValue = "" + AeronConfig.DEFAULT_MTU,
-        description = "the longest IP packet sent to a peer on another host; every path must carry it (default: "
-            + "${DEFAULT-VALUE})")
-    private int mtu;
-
     @Option(names = STOP_WITH_PARENT, hidden = true)
     private boolean stopWithParent;
+
+    @Mixin
+    private MemberOptions member;
 
     @Mixin
     private TimingOptions timing;
@@ -158,8 +123,9 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = ClusterPages.OPTIONAL, hidden = true)
     private boolean httpIsOptional;
 
-    /** The cluster to be asked for admission, if this node has never been a member that votes. */
-    private Optional<KvGroup> admission = Optional.empty();
+    /** With what to ask for admission, if this node has never been a member that votes. */
+    private Optional<Credentials> admission = Optional.empty();
+    private boolean hadData;
 
     @Override
     public Integer call() {
@@ -172,7 +138,7 @@ final class NodeCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-node"));
         node.notices().forEach(Messages::info);
         final CompletableFuture<Optional<String>> end = node.ended();
-        admission.ifPresent(group -> new Admission(id, group, admittance(node.raftAddress()), end::isDone).begin());
+        admission.ifPresent(credentials -> beginAdmission(credentials, node));
         if (stopWithParent) {
             Thread.ofPlatform().daemon().name("parent-watch").start(() -> {
                 awaitParent();
@@ -182,6 +148,19 @@ final class NodeCommand implements Callable<Integer> {
         final Optional<String> failure = end.join();
         failure.ifPresent(why -> Messages.error("node " + id + " has stopped: " + why));
         return failure.isPresent() ? ExitStatus.FAILED : ExitStatus.OK;
+    }
+
+    private void beginAdmission(Credentials credentials, KvNode node) {
+        final KvGroup group = KvGroup.of(member.joinAnd(node.respAddress()), Admission.TIMEOUT, credentials);
+        final Admission.Applicant applicant = new Admission.Applicant("node", id, member.learns(), dir,
+            node.status().members().index() > 0 && hadData, node.ended()::isDone);
+        new Admission(applicant, group::list, Messages::error).begin(() -> {
+            try {
+                return group.apply(member.admittance(id, node.raftAddress()));
+            } catch (final KvException.Refused e) {
+                throw new Admission.Refusal(e);
+            }
+        });
     }
 
     private KvNode start() {
@@ -229,59 +208,49 @@ final class NodeCommand implements Callable<Integer> {
 
     /** Adds what the cluster says that this node is to join. Once it is a member its directory knows all that. */
     private Options joined(Options options) {
-        if (join == null) {
-            if (replace != null || learner) {
-                throw new UsageException("--replace and --learner belong to --join");
+        final Optional<Newcomer> newcomer = member.newcomer(id, members, options.dir());
+        if (newcomer.isEmpty()) {
+            return options;
+        }
+        final Credentials credentials = tls.credentials(options.clusterKey());
+        final KvGroup group = KvGroup.of(member.join(), Admission.TIMEOUT, credentials);
+        hadData = !MmapStorage.isEmpty(options.dir());
+        if (!hadData) {
+            final GroupMembers found = ClusterWait.await(group::list, KvException.Unavailable.class, Messages::info);
+            if (newcomer.get().votesIn(found) && (member.rebuild() || !discover.isEmpty())) {
+                Messages.info("directory " + options.dir() + " is empty and node " + id + " is a voter of cluster "
+                    + found.clusterId() + ": it is rebuilt from the others");
+                return Joining.rebuilt(options, newcomer.get(), found);
             }
-            return options;
         }
-        final boolean isEmpty = MmapStorage.isEmpty(options.dir());
-        if (isEmpty && !options.members().containsKey(id)) {
-            throw new UsageException("--join needs --raft HOST:PORT, where the other nodes reach this one");
-        }
-        if (!isEmpty && MmapStorage.identityOf(options.dir())
-            .filter(identity -> identity.standing() == Storage.Standing.JOINING).isEmpty()) {
-            return options;
-        }
-        final KvGroup group = KvGroup.of(join, ADMISSION_TIMEOUT, tls.credentials(options.clusterKey()));
-        admission = Optional.of(group);
+        admission = Optional.of(credentials);
         try {
-            return group.joining(options, replace == null ? OptionalInt.empty() : OptionalInt.of(replace));
+            return group.joining(options, newcomer.get().replaced());
         } catch (final KvException e) {
-            if (isEmpty) {
+            if (!hadData) {
                 throw e;
             }
             return options; // it was told before, and may know all it needs
         }
     }
 
-    private Change admittance(String address) {
-        return learner ? Change.addLearner(id, address)
-            : replace == null ? Change.add(id, address) : Change.replace(replace, id, address);
-    }
-
     private Options options() {
-        final SortedMap<Integer, String> places = new TreeMap<>(members);
-        if (raft != null) {
-            places.put(id, raft);
-        }
-        final OptionsBuilder builder = Options.builder(id, places, respPort, dir.toAbsolutePath().normalize());
+        final OptionsBuilder builder =
+            Options.builder(id, member.places(id, members), respPort, dir.toAbsolutePath().normalize());
         clusterKey.load().ifPresent(builder::clusterKey);
         tls.files().ifPresent(builder::tls);
         http.settings().filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))
             .ifPresent(builder::http);
-        final Options defaults = builder.mtu(mtu).build();
+        member.clusterId().ifPresent(builder::clusterId);
+        final Options defaults = builder.mtu(member.mtu()).build();
         Options options = defaults
             .withBootstrap(bootstrap)
-            .withRebuild(rebuild)
+            .withRebuild(member.rebuild())
             .withDisk(disk.or(defaults.disk()))
             .withClusterName(clusterName)
-            .withAddresses(Optional.ofNullable(bind), respBind, Optional.ofNullable(advertise))
+            .withAddresses(member.bind(), respBind, Optional.ofNullable(advertise))
             .withTimeouts(timing.electionTimeoutOr(defaults.electionTimeout()),
                 timing.heartbeatOr(defaults.heartbeatInterval()), defaults.requestDeadline());
-        if (clusterId != null) {
-            options = options.withClusterId(clusterId);
-        }
         options = durability.addTo(options);
         return aeronDir == null ? options : options.withAeronDirectory(aeronDir.toAbsolutePath().normalize());
     }

@@ -47,7 +47,8 @@ final class NodeProcess {
             throw new RaftException("node " + id + " cannot be started: " + e.getMessage(), e);
         }
         final NodeProcess node = new NodeProcess(id, program.line(arguments), process);
-        Thread.ofVirtual().name("output-of-node-" + id).start(() -> node.passOn(messages));
+        // A read from a pipe keeps its carrier, so a virtual thread could starve the readers of the other nodes.
+        Thread.ofPlatform().daemon().name("output-of-node-" + id).start(() -> node.passOn(messages));
         return node;
     }
 

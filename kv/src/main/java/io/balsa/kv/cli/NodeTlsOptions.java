@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.NodeTls;
 import picocli.CommandLine.Option;

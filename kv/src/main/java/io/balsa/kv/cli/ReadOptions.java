@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
+import io.balsa.cli.AmountConverters;
 import io.balsa.kv.KvClient;
 import io.balsa.raft.Reading;
 import picocli.CommandLine.ITypeConverter;
@@ -35,7 +36,7 @@ final class ReadOptions {
             if (text.isEmpty() || !Character.isDigit(text.charAt(0))) {
                 throw new TypeConversionException("leader, anywhere, stale or a time such as 2s, not '" + text + "'");
             }
-            final Duration age = new AmountConverters.Time().convert(text);
+            final Duration age = new AmountConverters.ShortTime().convert(text);
             return age.isZero() ? Reading.ANYWHERE : Reading.atMost(age);
         }
     }

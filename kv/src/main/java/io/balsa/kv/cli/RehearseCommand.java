@@ -15,10 +15,13 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
+import io.balsa.monitor.HttpSettings;
 import io.balsa.node.ExitStatus;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
@@ -32,21 +35,27 @@ final class RehearseCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @Override
-    public Integer call() throws IOException {
-        Main.commandLine("node");
-        Main.commandLine("cluster");
+    public Integer call() throws IOException, InterruptedException {
+        final CommandLine balsa = Main.commandLine("node");
+        // The operator's settings may be meant for another command, or be stale.
+        balsa.getSubcommands().get("node").getCommandSpec().preprocessor(new NodeSettings(Map.of()));
+        balsa.parseArgs("node", "--id", "0", "--members", "0=127.0.0.1:1", "--resp-port", "0", "--dir", "unused");
+        Main.commandLine("cluster").parseArgs("cluster", "--dir", "unused");
         OwnProgram.running();
         final Path dir = Files.createTempDirectory("balsa-rehearsal-");
         final List<KvNode> nodes = new ArrayList<>();
         try {
             final Map<Integer, String> members = members();
             for (int id = 0; id < NODES; id++) {
-                nodes.add(KvNode.start(Options.of(id, members, 0, dir.resolve("node" + id)).withBootstrap(true)));
+                nodes.add(KvNode.start(Options.builder(id, members, 0, dir.resolve("node" + id)).bootstrap(true)
+                    .http(HttpSettings.onPort(0)).build()));
             }
-            try (KvClient client = KvClient.connect(nodes.stream().map(KvNode::respAddress).toList(), PATIENCE)) {
+            final List<String> addresses = nodes.stream().map(KvNode::respAddress).toList();
+            try (KvClient client = KvClient.connect(addresses, PATIENCE)) {
                 client.set(Arguments.key("key"), Arguments.value("value"));
                 client.get(Arguments.key("key"));
             }
+            StatusRequests.ask(addresses, PATIENCE, Credentials.NONE);
             return ExitStatus.OK;
         } finally {
             nodes.forEach(KvNode::close);

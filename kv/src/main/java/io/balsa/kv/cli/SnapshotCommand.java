@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
+import io.balsa.cli.group.OptionNames;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
-import io.balsa.kv.resp.OptionNames;
 import io.balsa.mmap.MembershipText;
 import io.balsa.mmap.SnapshotList;
 import io.balsa.mmap.SnapshotVerify;

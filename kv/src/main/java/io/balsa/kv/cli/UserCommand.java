@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.balsa.cli.UsageException;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

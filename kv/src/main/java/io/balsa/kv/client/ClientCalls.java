@@ -16,16 +16,14 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.NotLeaderException;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.PackedReply;
 
 /**
- * A client's session, and the search for the node that leads. A write keeps its number over every attempt, whichever
- * node it goes to; a number is used again only for a command that is certain never to have been in the log. One call at
- * a time.
+ * Makes a client's calls in its session, at whichever node leads. A write keeps its number over every attempt; a number
+ * is used again only for a command that is certain never to have been in the log. One call at a time.
  */
 public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -48,14 +46,11 @@ public final class ClientCalls implements AutoCloseable {
         KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException;
     }
 
-    private final KnownNodes nodes;
+    private final LeaderSearch.Route route;
     private final Exchange exchange;
     private final Connector connector;
     private final boolean needsLeader;
     private final Duration timeout;
-    private HostPort next;
-    /** Where to connect next; null: to {@link #next}. */
-    private HostPort hint;
     /** Where nobody answered last: a node that hints at it may not know yet that this leader is gone. */
     private HostPort deadEnd;
     private RespConnection connection;
@@ -72,17 +67,16 @@ public final class ClientCalls implements AutoCloseable {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
-        this.nodes = nodes;
+        this.route = new LeaderSearch.Route(nodes);
         this.timeout = timeout;
         this.exchange = exchange;
         this.connector = connector;
         this.needsLeader = needsLeader;
-        this.next = nodes.first();
     }
 
     /** Returns calls to any member of the same group, which have a connection of their own. */
     ClientCalls sibling(Exchange itsExchange) {
-        return new ClientCalls(nodes, timeout, connector, itsExchange, false);
+        return new ClientCalls(route.nodes, timeout, connector, itsExchange, false);
     }
 
     private static KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
@@ -108,7 +102,7 @@ public final class ClientCalls implements AutoCloseable {
 
     /** Reads can be asked any number of times. */
     public KvReply read(Call.Look look) {
-        return new Attempts(look.words(), false).run();
+        return new Attempts(look.words(), false, System.nanoTime() + timeout.toNanos()).run();
     }
 
     public KvReply write(Command command) {
@@ -129,7 +123,7 @@ public final class ClientCalls implements AutoCloseable {
             }
             if (!attempts.sessionIsGone) {
                 lastExecuted++;
-                return settled(command.isOfLevel2() ? PackedReply.unpack(reply) : reply);
+                return settled(command.hasNeeds() ? PackedReply.unpack(reply) : reply);
             }
             client = NO_SESSION; // certainly not executed: it may run under a new session
         }
@@ -160,7 +154,7 @@ public final class ClientCalls implements AutoCloseable {
         words.add(Decimal.format(lastExecuted + 1));
         words.add(Decimal.format(lastExecuted));
         words.addAll(command.words());
-        return command.isOfLevel2() ? StoreWords.packed(words) : words;
+        return command.hasNeeds() ? StoreWords.packed(words) : words;
     }
 
     @Override
@@ -196,90 +190,69 @@ public final class ClientCalls implements AutoCloseable {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** One request on its way: the same bytes, to one node after another. */
-    private final class Attempts {
+    /** The retry rule of reads and writes: short attempts over a connection that stays, always with the same bytes. */
+    private final class Attempts extends LeaderSearch {
         private final List<byte[]> words;
-        private final boolean once;
         private final long deadlineNs;
         /** From then on the search includes given addresses that no member has. */
         private final long widenNs;
-        private final Denials denials = new Denials();
         private long patienceNs;
         private long pauseNs = FIRST_PAUSE_NS;
-        private boolean unknown;
-        private String lastTrouble = "no time was left";
+        /** Whether the reply is no answer, and no attempt was executed. */
         boolean sessionIsGone;
 
-        /** @param once whether it matters if it is executed */
-        Attempts(List<byte[]> words, boolean once, long deadlineNs) {
+        Attempts(List<byte[]> words, boolean hasEffect, long deadlineNs) {
+            super(route, hasEffect);
             this.words = words;
-            this.once = once;
             this.deadlineNs = deadlineNs;
             this.patienceNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, FIRST_PATIENCE_NS);
             this.widenNs = System.nanoTime() + 2 * patienceNs;
         }
 
-        Attempts(List<byte[]> words, boolean once) {
-            this(words, once, System.nanoTime() + timeout.toNanos());
+        /** A write whose answer the deadline cuts off may have been executed, so it needs time to spare. */
+        @Override
+        boolean hasTime() {
+            final long expectedNs =
+                hasEffect() && !isUnknown() ? Math.min(2 * lastAnswerNs, timeout.toNanos() / TRIES_PER_CALL) : 0;
+            return System.nanoTime() + expectedNs < deadlineNs;
         }
 
-        /** @return the answer; if {@link #sessionIsGone}, none, and no attempt was executed */
-        KvReply run() {
-            while (System.nanoTime() + expectedNs() < deadlineNs) {
-                final KvReply reply = attempt();
-                if (reply != null) {
-                    return reply;
-                }
-                LockSupport.parkNanos(Math.min(pauseNs, deadlineNs - System.nanoTime()));
-                pauseNs = Math.min(pauseNs * 2, LONGEST_PAUSE_NS);
+        @Override
+        KvReply ask(HostPort address) throws IOException {
+            if (connection == null) {
+                final long answerByNs = Math.min(deadlineNs, System.nanoTime() + patienceNs);
+                connection = needsLeader ? connector.openAtLeader(address, answerByNs, deadlineNs)
+                    : connector.open(address, answerByNs, deadlineNs);
             }
-            lastTrouble += denials.aboutTheLeader();
-            throw unknown
-                ? new CallException(Fate.UNKNOWN, "it may have been executed: " + lastTrouble)
+            final long startNs = System.nanoTime();
+            final long untilNs = Math.min(deadlineNs, startNs + allowedNs(startNs));
+            sending();
+            final KvReply reply = exchange.ask(connection, words, untilNs);
+            lastAnswerNs = System.nanoTime() - startNs;
+            refreshNodes(address, !(reply instanceof KvReply.Failure));
+            return reply;
+        }
+
+        @Override
+        String onSilence(HostPort address, IOException failure) {
+            if (failure instanceof SocketTimeoutException) {
+                patienceNs *= 2; // the whole group may be slow, and early repetitions make it slower
+            }
+            deadEnd = address;
+            tryAnother();
+            return address + ": " + reason(failure);
+        }
+
+        @Override
+        void pause() {
+            LockSupport.parkNanos(Math.min(pauseNs, deadlineNs - System.nanoTime()));
+            pauseNs = Math.min(pauseNs * 2, LONGEST_PAUSE_NS);
+        }
+
+        @Override
+        CallException timedOut(String lastTrouble) {
+            return isUnknown() ? denied(lastTrouble)
                 : new CallException(Fate.UNAVAILABLE, "not executed: " + lastTrouble);
-        }
-
-        /**
-         * The time that must be left for another attempt. A write whose answer the deadline cuts off may have been
-         * executed, where the attempts before it certainly were not.
-         */
-        private long expectedNs() {
-            return once && !unknown ? Math.min(2 * lastAnswerNs, timeout.toNanos() / TRIES_PER_CALL) : 0;
-        }
-
-        /** @return null to try again */
-        private KvReply attempt() {
-            final HostPort address = hint != null ? hint : next;
-            boolean sent = false;
-            try {
-                if (connection == null) {
-                    final long answerByNs = Math.min(deadlineNs, System.nanoTime() + patienceNs);
-                    connection = needsLeader ? connector.openAtLeader(address, answerByNs, deadlineNs)
-                        : connector.open(address, answerByNs, deadlineNs);
-                }
-                final long startNs = System.nanoTime();
-                final long untilNs = Math.min(deadlineNs, startNs + allowedNs(startNs));
-                sent = true; // a part of it may get there even if the rest fails
-                final KvReply reply = exchange.ask(connection, words, untilNs);
-                lastAnswerNs = System.nanoTime() - startNs;
-                denials.answered(address);
-                refreshNodes(address, !(reply instanceof KvReply.Failure));
-                return understood(reply, address);
-            } catch (NotLeaderException e) {
-                return understood(e.reply(), address);
-            } catch (IOException e) {
-                if (e instanceof SocketTimeoutException) {
-                    patienceNs *= 2; // the whole group may be slow: who asks again too soon makes it slower
-                }
-                unknown |= sent && once;
-                lastTrouble = address + ": " + reason(e);
-                deadEnd = address;
-                tryAnother();
-                if (denials.isFinal(address, e, nodes.likely())) {
-                    throw denied(lastTrouble);
-                }
-                return null;
-            }
         }
 
         /** Returns how long the answer may take. A node gets more for a long request, once it has shown to be there. */
@@ -294,16 +267,17 @@ public final class ClientCalls implements AutoCloseable {
             return patienceNs * (1 + bytes / BYTES_PER_PATIENCE);
         }
 
-        private CallException denied(String why) {
-            return unknown ? new CallException(Fate.UNKNOWN, "it may have been executed: " + why)
+        @Override
+        CallException denied(String why) {
+            return isUnknown() ? new CallException(Fate.UNKNOWN, "it may have been executed: " + why)
                 : new CallException(Fate.REFUSED, why);
         }
 
         private void refreshNodes(HostPort address, boolean served) {
             final long nowNs = System.nanoTime();
-            if (nodes.isDue(served, nowNs)) {
+            if (route.nodes.isDue(served, nowNs)) {
                 try {
-                    nodes.refresh(connection, address, served, nowNs,
+                    route.nodes.refresh(connection, address, served, nowNs,
                         Math.min(deadlineNs, nowNs + REFRESH_PATIENCE_NS));
                 } catch (IOException e) {
                     disconnect(); // the call has its reply all the same
@@ -313,73 +287,57 @@ public final class ClientCalls implements AutoCloseable {
 
         private void tryAnother() {
             disconnect();
-            hint = null;
-            next = nodes.after(next, System.nanoTime() - widenNs >= 0);
+            route.advance(System.nanoTime() - widenNs >= 0);
         }
 
-        private KvReply understood(KvReply reply, HostPort address) {
+        @Override
+        boolean accepts(HostPort address, KvReply reply) {
             if (!(reply instanceof KvReply.Failure failure)) {
-                return reply;
+                return true;
             }
-            lastTrouble = address + ": " + failure.code() + " " + failure.message();
+            final String trouble = address + ": " + failure.code() + " " + failure.message();
+            noteTrouble(trouble);
             return switch (failure.code()) {
                 case NOTLEADER -> {
-                    denials.leaderIs(failure.message());
-                    follow(failure.message());
-                    yield null;
+                    tryAnother();
+                    if (follow(failure).filter(leader -> !leader.equals(deadEnd)).isPresent()) {
+                        pauseNs = FIRST_PAUSE_NS;
+                    }
+                    yield false;
                 }
-                case OVERLOADED -> null;
+                case OVERLOADED -> false;
                 case UNAVAILABLE -> {
                     tryAnother();
-                    yield null;
+                    yield false;
                 }
                 case UNKNOWN -> {
-                    unknown |= once;
+                    mayBeExecuted();
                     tryAnother();
-                    yield null;
+                    yield false;
                 }
                 case SESSIONEXPIRED, SEQUENCE -> {
-                    if (unknown) {
+                    if (isUnknown()) {
                         throw new CallException(Fate.UNKNOWN, "it may have been executed, and its session ended "
                             + "before that could be found out");
                     }
                     sessionIsGone = true;
-                    yield reply;
+                    yield true;
                 }
                 case NOPERM -> throw denied(failure.message());
                 case NOAUTH, WRONGPASS -> {
                     disconnect(); // the next call logs in again
                     throw denied(Denials.explained(failure));
                 }
-                case STALE, ERR, WRONGTYPE, VERBATIM -> answer(failure);
-                case TOOLARGE, NOPROTO, EXECABORT, DISKFULL, OOM -> {
-                    if (unknown) {
-                        throw new CallException(Fate.UNKNOWN, "it may have been executed: " + lastTrouble);
+                case STALE, ERR, WRONGTYPE, VERBATIM -> {
+                    if (!hasEffect()) {
+                        throw new CallException(Fate.REFUSED, failure.message());
                     }
-                    throw failure.code() == KvReply.Code.DISKFULL || failure.code() == KvReply.Code.OOM
-                        ? new CallException(Fate.UNAVAILABLE, failure.message())
-                        : new CallException(Fate.REFUSED, failure.message());
+                    yield true;
                 }
+                case TOOLARGE, NOPROTO, EXECABORT -> throw denied(isUnknown() ? trouble : failure.message());
+                case DISKFULL, OOM ->
+                    throw isUnknown() ? denied(trouble) : new CallException(Fate.UNAVAILABLE, failure.message());
             };
-        }
-
-        private KvReply answer(KvReply.Failure failure) {
-            if (!once) {
-                throw new CallException(Fate.REFUSED, failure.message());
-            }
-            return failure;
-        }
-
-        private void follow(String leader) {
-            tryAnother();
-            if (!leader.equals("?")) {
-                try {
-                    hint = HostPort.parse(leader);
-                    pauseNs = hint.equals(deadEnd) ? pauseNs : FIRST_PAUSE_NS;
-                } catch (IllegalArgumentException e) {
-                    hint = null; // the other nodes will know
-                }
-            }
         }
     }
 }

@@ -10,13 +10,9 @@ import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.NotLeaderException;
 import io.balsa.kv.resp.RespConnection;
 
-/**
- * Asks the leader of a group about its members, whichever node is known. What is asked for names an end, so it is asked
- * for again until it is reached or refused.
- */
+/** Asks the leader of a group about its members or users. Requests are idempotent, so they are repeated freely. */
 public final class GroupCalls {
     /** A node answers within its request deadline, or says that it is not done. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
@@ -42,99 +38,90 @@ public final class GroupCalls {
      * @throws CallException when it refuses, or none answers in time
      */
     public <T extends KvReply> T ask(List<byte[]> words, boolean changes, Class<T> expected) {
-        return new Question(words, changes).answer(expected);
+        return expected.cast(
+            new Attempts(new LeaderSearch.Route(new KnownNodes(nodes)), words, changes, expected).run());
     }
 
-    /** One request on its way from node to node. */
-    private final class Question {
+    /** The retry rule of administration: patient attempts, each over a new connection. */
+    private final class Attempts extends LeaderSearch {
+        private final Route route;
         private final List<byte[]> words;
-        private final boolean changes;
+        private final Class<? extends KvReply> expected;
         private final long deadlineNs = System.nanoTime() + timeout.toNanos();
         private long giveUpNs = Math.min(deadlineNs, System.nanoTime() + LEADERLESS_NS);
-        private final Denials denials = new Denials();
-        private int next;
-        private HostPort leader;
-        private boolean mayBeTaken;
-        private String trouble = "no time was left";
 
-        private Question(List<byte[]> words, boolean changes) {
+        Attempts(Route route, List<byte[]> words, boolean changes, Class<? extends KvReply> expected) {
+            super(route, changes);
+            this.route = route;
             this.words = words;
-            this.changes = changes;
+            this.expected = expected;
         }
 
-        private <T extends KvReply> T answer(Class<T> expected) {
-            while (System.nanoTime() - giveUpNs < 0 && !Thread.currentThread().isInterrupted()) {
-                final HostPort node = leader != null ? leader : nodes.get(next);
-                leader = null;
-                final KvReply reply = ask(node);
-                if (expected.isInstance(reply) && !reply.equals(KvReply.Bulk.ABSENT)) {
-                    return expected.cast(reply);
-                }
-                if (reply instanceof KvReply.Failure failure) {
-                    heed(node, failure);
-                }
-                if (leader == null) {
-                    next = (next + 1) % nodes.size();
-                    LockSupport.parkNanos(PAUSE_NS);
-                }
-            }
-            trouble += denials.aboutTheLeader();
-            throw mayBeTaken
-                ? new CallException(Fate.UNKNOWN, "it is not complete, and may go on: " + trouble)
-                : new CallException(Fate.UNAVAILABLE, (changes ? "nothing was changed: " : "") + trouble);
+        @Override
+        boolean hasTime() {
+            return System.nanoTime() - giveUpNs < 0 && !Thread.currentThread().isInterrupted();
         }
 
-        /** @return null where there is none */
-        private KvReply ask(HostPort node) {
-            boolean sent = false;
+        @Override
+        KvReply ask(HostPort node) throws IOException {
+            route.prefer(null);
             final long nowNs = System.nanoTime();
-            try (RespConnection connection = connector.openAtLeader(node, Math.min(deadlineNs, nowNs + CONNECT_NS),
-                Math.min(deadlineNs, nowNs + PATIENCE_NS))) {
+            final long untilNs = Math.min(deadlineNs, nowNs + PATIENCE_NS);
+            try (RespConnection connection =
+                connector.openAtLeader(node, Math.min(deadlineNs, nowNs + CONNECT_NS), untilNs)) {
+                sending();
                 connection.send(words);
-                sent = true;
                 connection.flush();
-                return connection.receive(Math.min(deadlineNs, nowNs + PATIENCE_NS));
-            } catch (NotLeaderException e) {
-                return e.reply();
-            } catch (IOException e) {
-                if (denials.isFinal(node, e, nodes)) {
-                    throw denied(node + ": " + e.getMessage());
-                }
-                mayBeTaken |= sent && changes;
-                trouble = node + " does not answer (" + ClientCalls.reason(e) + ")";
-                return null;
+                return connection.receive(untilNs);
             }
         }
 
-        private CallException denied(String why) {
-            return mayBeTaken ? new CallException(Fate.UNKNOWN, "it may have been done, and now: " + why)
-                : new CallException(Fate.REFUSED, why);
+        @Override
+        String onSilence(HostPort node, IOException failure) {
+            return node + " does not answer (" + ClientCalls.reason(failure) + ")";
         }
 
-        private void heed(HostPort node, KvReply.Failure failure) {
-            denials.answered(node);
-            switch (failure.code()) {
-                case NOTLEADER -> {
-                    denials.leaderIs(failure.message());
-                    trouble = node + " does not lead, and knows no leader";
-                    if (!failure.message().equals("?")) {
-                        leader = HostPort.parse(failure.message());
-                        trouble = node + " takes " + leader + " for the leader";
-                        LockSupport.parkNanos(PAUSE_NS); // two that name each other will agree soon
-                    }
-                }
+        @Override
+        boolean accepts(HostPort node, KvReply reply) {
+            if (!(reply instanceof KvReply.Failure failure)) {
+                return expected.isInstance(reply) && !reply.equals(KvReply.Bulk.ABSENT);
+            }
+            noteTrouble(node + switch (failure.code()) {
+                case NOTLEADER -> follow(failure).map(leader -> " takes " + leader + " for the leader")
+                    .orElse(" does not lead, and knows no leader");
                 case UNKNOWN -> {
-                    mayBeTaken = changes;
-                    trouble = node + ": " + failure.message();
-                    leader = node;
+                    mayBeExecuted();
+                    route.prefer(node);
                     giveUpNs = Math.min(deadlineNs, System.nanoTime() + LEADERLESS_NS);
+                    yield ": " + failure.message();
                 }
-                case UNAVAILABLE, OVERLOADED -> trouble = node + ": " + failure.message();
+                case UNAVAILABLE, OVERLOADED -> ": " + failure.message();
                 case NOAUTH, NOPERM -> throw denied(node + ": " + Denials.explained(failure));
                 default -> throw new CallException(Fate.REFUSED, failure.message().startsWith("unknown command")
                     ? node + " runs an older program, which knows no such request: start the newest one on all nodes"
                     : failure.message());
+            });
+            return false;
+        }
+
+        @Override
+        void pause() {
+            if (!route.hasHint()) {
+                route.advance(true);
             }
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+
+        @Override
+        CallException timedOut(String lastTrouble) {
+            return isUnknown() ? new CallException(Fate.UNKNOWN, "it is not complete, and may go on: " + lastTrouble)
+                : new CallException(Fate.UNAVAILABLE, (hasEffect() ? "nothing was changed: " : "") + lastTrouble);
+        }
+
+        @Override
+        CallException denied(String why) {
+            return isUnknown() ? new CallException(Fate.UNKNOWN, "it may have been done, and now: " + why)
+                : new CallException(Fate.REFUSED, why);
         }
     }
 }

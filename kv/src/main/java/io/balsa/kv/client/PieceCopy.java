@@ -1,18 +1,22 @@
 package io.balsa.kv.client;
 
 import static io.balsa.kv.client.RedisConnection.words;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.balsa.kv.client.RedisCopy.Fate;
+import io.balsa.kv.command.RdbPayload;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
+import io.balsa.kv.data.StreamId;
 
 /**
  * Copies a key that is too large for RESTORE. The pieces go to a scratch key that is renamed at the end, so readers
@@ -23,8 +27,10 @@ final class PieceCopy {
     private static final int ELEMENTS_AT_ONCE = 128;
     private static final Duration SCRATCH_LIFE = Duration.ofMinutes(10);
     private static final Fate CHANGED = new Fate.Refused("it expired or changed during the copy; stop its writers");
+    private static final Fate TOO_WIDE =
+        new Fate.Refused("it holds a string or an element of more than " + Limits.VALUE_BYTES + " bytes");
 
-    /** Names the commands for a type, and how many words one element has. */
+    /** Names the commands for a type, and how many words one element has; the entries of a stream differ. */
     private record Kind(String read, String add, String size, int width) {
     }
 
@@ -33,7 +39,8 @@ final class PieceCopy {
         "list", new Kind("LRANGE", "RPUSH", "LLEN", 1),
         "set", new Kind("SSCAN", "SADD", "SCARD", 1),
         "hash", new Kind("HSCAN", "HSET", "HLEN", 2),
-        "zset", new Kind("ZSCAN", "ZADD", "ZCARD", 2));
+        "zset", new Kind("ZSCAN", "ZADD", "ZCARD", 2),
+        "stream", new Kind("XRANGE", "XADD", "XLEN", 0));
 
     private final RedisConnection source;
     private final Function<List<List<byte[]>>, List<KvReply>> transaction;
@@ -56,16 +63,25 @@ final class PieceCopy {
         if (kind == null) {
             return type.equals("none") ? CHANGED : new Fate.Refused("the type " + type + " is not supported");
         }
+        final boolean isStream = kind.width == 0;
+        if (isStream && !streamInfo(key, "groups").equals(KvReply.Int.ZERO)) {
+            return new Fate.Refused(RdbPayload.HAS_GROUPS);
+        }
         try {
-            return fill(key, kind) ? rename(key, kind, replace)
-                : new Fate.Refused("it holds a string or an element of more than " + Limits.VALUE_BYTES + " bytes");
+            final Optional<Fate> refusal = isStream ? fillStream(key) : fill(key, kind);
+            return refusal.isPresent() ? refusal.get() : rename(key, kind, replace);
+        } catch (CallException e) {
+            if (isStream && e.getMessage().contains(" needs level ")) { // the other types can still be copied
+                return new Fate.Refused(e.getMessage());
+            }
+            throw e;
         } finally {
             execute("DEL", scratch); // also after -OOM, or the pieces would keep the store full
         }
     }
 
-    /** Fills the scratch key, and tells whether every element fitted. */
-    private boolean fill(byte[] key, Kind kind) throws IOException {
+    /** Fills the scratch key, or returns why it cannot. */
+    private Optional<Fate> fill(byte[] key, Kind kind) throws IOException {
         piece.clear();
         pieceBytes = 0;
         RedisConnection.Step step = null;
@@ -76,7 +92,7 @@ final class PieceCopy {
                 final int bytes = element.stream().mapToInt(word -> word.length).sum();
                 if (bytes > Limits.KEY_BYTES + Limits.VALUE_BYTES
                     || element.stream().anyMatch(word -> word.length > Limits.VALUE_BYTES)) {
-                    return false;
+                    return Optional.of(TOO_WIDE);
                 }
                 piece.addAll(kind.add.equals("ZADD") ? element.reversed() : element);
                 pieceBytes += bytes;
@@ -86,7 +102,64 @@ final class PieceCopy {
             }
         } while (!step.isLast());
         write(kind);
-        return true;
+        return Optional.empty();
+    }
+
+    private Optional<Fate> fillStream(byte[] key) throws IOException {
+        final StreamId lastId = idOf(streamInfo(key, "last-generated-id"));
+        final List<List<byte[]>> commands = new ArrayList<>();
+        StreamId copiedId = null;
+        long bytes = 0;
+        List<KvReply> entries;
+        do {
+            // Redis takes a range without its start only from 6.2 on.
+            entries = source.ask(KvReply.Many.class, "XRANGE", key,
+                copiedId == null ? "-" : copiedId.next().text(), "+", "COUNT", ELEMENTS_AT_ONCE).items();
+            for (final KvReply entry : entries) {
+                final List<KvReply> idAndWords = RedisConnection.expect(KvReply.Many.class, entry).items();
+                copiedId = idOf(idAndWords.getFirst());
+                if (copiedId.isAbove(lastId)) {
+                    return Optional.of(CHANGED);
+                }
+                final List<byte[]> add = new ArrayList<>(words("XADD", scratch, copiedId.text()));
+                add.addAll(RedisConnection.strings(idAndWords.getLast()));
+                // A word counts generously, so that their number stays within a command's too.
+                final long length = add.stream().mapToLong(word -> word.length + Limits.COMMAND_OVERHEAD).sum();
+                if (length > Limits.KEY_BYTES + Limits.VALUE_BYTES
+                    || add.stream().anyMatch(word -> word.length > Limits.VALUE_BYTES)) {
+                    return Optional.of(TOO_WIDE);
+                }
+                commands.add(add);
+                bytes += length;
+                if (bytes >= RedisCopy.BATCH_BYTES) {
+                    write(commands);
+                    bytes = 0;
+                }
+            }
+        } while (!entries.isEmpty() && !StreamId.HIGHEST.equals(copiedId));
+        if (!lastId.equals(copiedId)) { // the newest entry was deleted, and its id must not come again
+            final byte[] id = (lastId.equals(StreamId.LOWEST) ? lastId.next() : lastId).text();
+            commands.addAll(List.of(words("XADD", scratch, id, "", ""), words("XDEL", scratch, id)));
+        }
+        write(commands);
+        return Optional.empty();
+    }
+
+    private static StreamId idOf(KvReply reply) throws IOException {
+        final String text = new String(RedisConnection.string(reply), US_ASCII);
+        final int dash = text.indexOf('-');
+        try {
+            return new StreamId(Long.parseUnsignedLong(text.substring(0, Math.max(0, dash))),
+                Long.parseUnsignedLong(text.substring(dash + 1)));
+        } catch (NumberFormatException e) {
+            throw new IOException("the source names an entry of a stream by something that is no id", e);
+        }
+    }
+
+    private KvReply streamInfo(byte[] key, String name) throws IOException {
+        final List<KvReply> info = source.ask(KvReply.Many.class, "XINFO", "STREAM", key).items();
+        final int place = info.indexOf(new KvReply.Bulk(name.getBytes(US_ASCII)));
+        return place < 0 || place + 1 == info.size() ? KvReply.Bulk.ABSENT : info.get(place + 1);
     }
 
     private RedisConnection.Step read(byte[] key, Kind kind, String cursor) throws IOException {
@@ -106,10 +179,16 @@ final class PieceCopy {
     private void write(Kind kind) {
         if (!piece.isEmpty()) {
             piece.addAll(0, words(kind.add, scratch));
-            execute(List.of(piece, words("PEXPIRE", scratch, SCRATCH_LIFE.toMillis())));
+            write(new ArrayList<>(List.of(piece)));
             piece.clear();
             pieceBytes = 0;
         }
+    }
+
+    private void write(List<List<byte[]>> commands) {
+        commands.add(words("PEXPIRE", scratch, SCRATCH_LIFE.toMillis()));
+        execute(commands);
+        commands.clear();
     }
 
     private Fate rename(byte[] key, Kind kind, boolean replace) throws IOException {

@@ -108,7 +108,7 @@ public final class RedisConnection implements AutoCloseable {
         return strings;
     }
 
-    private static byte[] string(KvReply reply) throws IOException {
+    static byte[] string(KvReply reply) throws IOException {
         if (reply instanceof KvReply.Bulk(byte[] value) && value != null) {
             return value;
         }

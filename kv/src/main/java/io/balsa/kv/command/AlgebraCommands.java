@@ -1,9 +1,13 @@
 package io.balsa.kv.command;
 
+import static io.balsa.kv.command.CommandSpec.keyless;
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.ofKeys;
 import static io.balsa.kv.command.CommandSpec.Trait.AMPLIFIES;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.SEARCHES;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,20 +28,26 @@ import io.balsa.kv.data.SortedSetValue;
 /** Executes the unions, intersections and differences of sets and sorted sets. */
 final class AlgebraCommands {
     static final List<CommandSpec> ALL = List.of(
-        CommandSpec.ofKeys("SUNION", -2, -1, ofSets(SetAlgebra.UNION)),
-        CommandSpec.ofKeys("SINTER", -2, -1, ofSets(SetAlgebra.INTER)),
-        CommandSpec.ofKeys("SDIFF", -2, -1, ofSets(SetAlgebra.DIFF)),
-        CommandSpec.ofKeys("SUNIONSTORE", -3, -1, storingSet(SetAlgebra.UNION), WRITES, GROWS, AMPLIFIES),
-        CommandSpec.ofKeys("SINTERSTORE", -3, -1, storingSet(SetAlgebra.INTER), WRITES, GROWS, AMPLIFIES),
-        CommandSpec.ofKeys("SDIFFSTORE", -3, -1, storingSet(SetAlgebra.DIFF), WRITES, GROWS, AMPLIFIES),
-        CommandSpec.keyless("SINTERCARD", -3, AlgebraCommands::countInSets),
-        CommandSpec.keyless("ZUNION", -3, ofSortedSets(SetAlgebra.UNION, false)),
-        CommandSpec.keyless("ZINTER", -3, ofSortedSets(SetAlgebra.INTER, false)),
-        CommandSpec.keyless("ZDIFF", -3, ofSortedSets(SetAlgebra.DIFF, false)),
-        ofKey("ZUNIONSTORE", -4, ofSortedSets(SetAlgebra.UNION, true), WRITES, GROWS, AMPLIFIES),
-        ofKey("ZINTERSTORE", -4, ofSortedSets(SetAlgebra.INTER, true), WRITES, GROWS, AMPLIFIES),
-        ofKey("ZDIFFSTORE", -4, ofSortedSets(SetAlgebra.DIFF, true), WRITES, GROWS, AMPLIFIES),
-        CommandSpec.keyless("ZINTERCARD", -3, AlgebraCommands::countInSortedSets));
+        ofKeys("SUNION", STORE_TYPES, -2, -1, ofSets(SetAlgebra.UNION)).costs(SEARCHES),
+        ofKeys("SINTER", STORE_TYPES, -2, -1, ofSets(SetAlgebra.INTER)).costs(SEARCHES),
+        ofKeys("SDIFF", STORE_TYPES, -2, -1, ofSets(SetAlgebra.DIFF)).costs(SEARCHES),
+        ofKeys("SUNIONSTORE", STORE_TYPES, -3, -1, storingSet(SetAlgebra.UNION), WRITES, GROWS, AMPLIFIES)
+            .costs(SEARCHES),
+        ofKeys("SINTERSTORE", STORE_TYPES, -3, -1, storingSet(SetAlgebra.INTER), WRITES, GROWS, AMPLIFIES)
+            .costs(SEARCHES),
+        ofKeys("SDIFFSTORE", STORE_TYPES, -3, -1, storingSet(SetAlgebra.DIFF), WRITES, GROWS, AMPLIFIES)
+            .costs(SEARCHES),
+        keyless("SINTERCARD", STORE_TYPES, -3, AlgebraCommands::countInSets).costs(SEARCHES),
+        keyless("ZUNION", STORE_TYPES, -3, ofSortedSets(SetAlgebra.UNION, false)).costs(SEARCHES),
+        keyless("ZINTER", STORE_TYPES, -3, ofSortedSets(SetAlgebra.INTER, false)).costs(SEARCHES),
+        keyless("ZDIFF", STORE_TYPES, -3, ofSortedSets(SetAlgebra.DIFF, false)).costs(SEARCHES),
+        ofKey("ZUNIONSTORE", STORE_TYPES, -4, ofSortedSets(SetAlgebra.UNION, true), WRITES, GROWS, AMPLIFIES)
+            .costs(SEARCHES),
+        ofKey("ZINTERSTORE", STORE_TYPES, -4, ofSortedSets(SetAlgebra.INTER, true), WRITES, GROWS, AMPLIFIES)
+            .costs(SEARCHES),
+        ofKey("ZDIFFSTORE", STORE_TYPES, -4, ofSortedSets(SetAlgebra.DIFF, true), WRITES, GROWS, AMPLIFIES)
+            .costs(SEARCHES),
+        keyless("ZINTERCARD", STORE_TYPES, -3, AlgebraCommands::countInSortedSets).costs(SEARCHES));
 
     /** Keeps the work of one command within a multiple of the state. */
     private static final int MENTIONS_OF_A_KEY = 16;
@@ -46,17 +56,20 @@ final class AlgebraCommands {
     }
 
     private static CommandSpec.Body ofSets(SetAlgebra operation) {
-        return (keys, arguments) -> Replies.set(combine(keys, arguments, operation));
+        return (keys, arguments) -> Replies.set(keys, combine(keys, arguments, operation));
     }
 
     private static CommandSpec.Body storingSet(SetAlgebra operation) {
-        return (keys, arguments) -> TypedKeys.overwrite(keys, arguments.get(0),
-            new SetValue(ElementTable.of(combine(keys, Words.afterFirst(arguments), operation))));
+        return (keys, arguments) -> {
+            final List<Element> members = combine(keys, Words.afterFirst(arguments), operation);
+            members.forEach(member -> SetAlgebra.countCopy(keys.work(), member, false, true));
+            return TypedKeys.overwrite(keys, arguments.get(0), new SetValue(ElementTable.of(members)));
+        };
     }
 
     /** With MIN every member keeps the one score that members of plain sets have. */
     private static List<Element> combine(Keyspace keys, List<byte[]> names, SetAlgebra operation) {
-        return operation.apply(operands(keys, names, false), Aggregate.MIN);
+        return operation.apply(keys.work(), operands(keys, names, false), Aggregate.MIN);
     }
 
     private static CommandSpec.Body ofSortedSets(SetAlgebra operation, boolean stores) {
@@ -76,9 +89,11 @@ final class AlgebraCommands {
                     withScores = true;
                 }
             }
-            final SortedSetValue result = SortedSetValue.of(operation.apply(operands, aggregate));
+            final List<Element> members = operation.apply(keys.work(), operands, aggregate);
+            members.forEach(member -> SetAlgebra.countCopy(keys.work(), member, true, stores));
+            final SortedSetValue result = SortedSetValue.of(members);
             return stores ? TypedKeys.overwrite(keys, arguments.get(0), result)
-                : Replies.elements(result.ranked(), withScores);
+                : Replies.elements(keys, result.ranked(), withScores);
         };
     }
 
@@ -103,13 +118,13 @@ final class AlgebraCommands {
         final Words words = new Words(arguments, 0);
         final List<byte[]> names = words.countedKeys();
         final long limit = limit(words);
-        return new KvReply.Int(SetAlgebra.intersection(operands(keys, names, false), Aggregate.MIN, limit).size());
+        return new KvReply.Int(SetAlgebra.countCommon(keys.work(), operands(keys, names, false), limit));
     }
 
     private static KvReply countInSortedSets(Keyspace keys, List<byte[]> arguments) {
         final Words words = new Words(arguments, 0);
         final List<Operand> operands = countedOperands(keys, words, "zintercard");
-        return new KvReply.Int(SetAlgebra.intersection(operands, Aggregate.MIN, limit(words)).size());
+        return new KvReply.Int(SetAlgebra.countCommon(keys.work(), operands, limit(words)));
     }
 
     private static long limit(Words words) {

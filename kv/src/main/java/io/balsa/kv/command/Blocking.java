@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.balsa.kv.data.Scores;
 
-/** Tells the node how long a command with {@link CommandSpec.Trait#BLOCKS} waits, and for which keys. */
+/** Tells the node how long a pop with {@link CommandSpec.Trait#BLOCKS} waits, and for which keys. */
 public final class Blocking {
     private Blocking() {
     }

@@ -3,7 +3,7 @@ package io.balsa.kv.command;
 import io.balsa.kv.data.KvReply;
 
 /** Ends a command with an error. The store takes back what the command has changed until then. */
-public final class CommandException extends RuntimeException {
+public sealed class CommandException extends RuntimeException permits Work.ExceededException {
     private static final long serialVersionUID = 1L;
 
     private final transient KvReply.Failure failure;

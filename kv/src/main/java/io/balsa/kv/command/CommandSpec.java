@@ -11,24 +11,28 @@ import java.util.List;
 import java.util.Set;
 
 import io.balsa.kv.data.KvReply;
+import io.balsa.raft.spi.Levels;
 
 /**
- * Describes one command on keys. Arity and key positions count the name too, as COMMAND reports them.
+ * Holds all facts of one command on keys. Arity and key positions count the name too, as COMMAND reports them.
  *
  * @param name    in upper case
+ * @param level   the first of the {@link Levels} at which every member knows it
  * @param arity   the number of words, or minus the least number
  * @param lastKey negative: counted from the end
  */
-public record CommandSpec(String name, int arity, int firstKey, int lastKey, int keyStep, Set<Trait> traits,
-                          Body body) {
+public record CommandSpec(String name, int level, int arity, int firstKey, int lastKey, int keyStep, Set<Trait> traits,
+                          Effort effort, Body body) {
     /** Says how the store has to run a command. */
     public enum Trait {
-        /** It may change keys or publish. */
+        /** It may change keys or publish, and needs the right to write; any other command needs the right to read. */
         WRITES,
         /** It may add to the state: for each argument its bytes and one element. Refused when the heap is full. */
         GROWS,
         /** It may add far more than its arguments hold, so the leader runs it first to learn how much. */
         AMPLIFIES,
+        /** It grows only by a key's first expiry, so a full store runs it on a key that has one. */
+        SETS_EXPIRY,
         /** It only reads, but shows the time, so it goes through the log to get the present one. */
         SHOWS_TIME,
         /** Outside transactions and scripts, the node waits for a key where the body answers null. */
@@ -48,18 +52,28 @@ public record CommandSpec(String name, int arity, int firstKey, int lastKey, int
     }
 
     /** Describes a command whose only key is its first argument. */
-    static CommandSpec ofKey(String name, int arity, Body body, Trait... traits) {
-        return new CommandSpec(name, arity, 1, 1, 1, Set.of(traits), body);
+    static CommandSpec ofKey(String name, int level, int arity, Body body, Trait... traits) {
+        return new CommandSpec(name, level, arity, 1, 1, 1, Set.of(traits), Effort.LOOKS_UP, body);
     }
 
     /** Describes a command whose arguments are keys from the first up to a last one. */
-    static CommandSpec ofKeys(String name, int arity, int lastKey, Body body, Trait... traits) {
-        return new CommandSpec(name, arity, 1, lastKey, 1, Set.of(traits), body);
+    static CommandSpec ofKeys(String name, int level, int arity, int lastKey, Body body, Trait... traits) {
+        return new CommandSpec(name, level, arity, 1, lastKey, 1, Set.of(traits), Effort.LOOKS_UP, body);
+    }
+
+    /** Describes a command whose arguments are keys and values in turn. */
+    static CommandSpec ofPairs(String name, int level, int arity, Body body, Trait... traits) {
+        return new CommandSpec(name, level, arity, 1, -1, 2, Set.of(traits), Effort.LOOKS_UP, body);
     }
 
     /** Describes a command without keys at fixed places. */
-    static CommandSpec keyless(String name, int arity, Body body, Trait... traits) {
-        return new CommandSpec(name, arity, 0, 0, 0, Set.of(traits), body);
+    static CommandSpec keyless(String name, int level, int arity, Body body, Trait... traits) {
+        return new CommandSpec(name, level, arity, 0, 0, 0, Set.of(traits), Effort.LOOKS_UP, body);
+    }
+
+    /** Returns this command with work that grows with the state. */
+    CommandSpec costs(Effort more) {
+        return new CommandSpec(name, level, arity, firstKey, lastKey, keyStep, traits, more, body);
     }
 
     public boolean has(Trait trait) {

@@ -12,11 +12,12 @@ import java.util.stream.Stream;
 /** Finds the commands on keys by their names. */
 public final class CommandTable {
     private static final int LONGEST_NAME = 32;
-    private static final Map<String, CommandSpec> BY_NAME = Stream.of(StringCommands.ALL, CounterCommands.ALL,
+    /** Tests add a command of a level above all others here. */
+    static final Map<String, CommandSpec> BY_NAME = Stream.of(StringCommands.ALL, CounterCommands.ALL,
         KeyCommands.ALL, ExpiryCommands.ALL, DatabaseCommands.ALL, TableCommands.ALL, HashCommands.ALL, SetCommands.ALL,
         SortedSetCommands.ALL, RangeCommands.ALL, AlgebraCommands.ALL, ListCommands.ALL, QueueCommands.ALL,
-        DumpCommands.ALL)
-        .flatMap(List::stream).collect(Collectors.toUnmodifiableMap(CommandSpec::name, spec -> spec));
+        StreamCommands.ALL, DumpCommands.ALL)
+        .flatMap(List::stream).collect(Collectors.toConcurrentMap(CommandSpec::name, spec -> spec));
 
     private CommandTable() {
     }

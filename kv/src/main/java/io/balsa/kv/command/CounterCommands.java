@@ -3,6 +3,8 @@ package io.balsa.kv.command;
 import static io.balsa.kv.command.CommandSpec.ofKey;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.raft.spi.Levels.FIRST;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.List;
 
@@ -13,11 +15,11 @@ import io.balsa.kv.data.StringValue;
 /** Executes the commands on strings that hold numbers. */
 final class CounterCommands {
     static final List<CommandSpec> ALL = List.of(
-        ofKey("INCR", 2, (keys, arguments) -> add(keys, arguments.get(0), 1), WRITES, GROWS),
-        ofKey("DECR", 2, (keys, arguments) -> add(keys, arguments.get(0), -1), WRITES, GROWS),
-        ofKey("INCRBY", 3, CounterCommands::increment, WRITES, GROWS),
-        ofKey("DECRBY", 3, CounterCommands::decrement, WRITES, GROWS),
-        ofKey("INCRBYFLOAT", 3, CounterCommands::incrementByFloat, WRITES, GROWS));
+        ofKey("INCR", FIRST, 2, (keys, arguments) -> add(keys, arguments.get(0), 1), WRITES, GROWS),
+        ofKey("DECR", FIRST, 2, (keys, arguments) -> add(keys, arguments.get(0), -1), WRITES, GROWS),
+        ofKey("INCRBY", FIRST, 3, CounterCommands::increment, WRITES, GROWS),
+        ofKey("DECRBY", FIRST, 3, CounterCommands::decrement, WRITES, GROWS),
+        ofKey("INCRBYFLOAT", STORE_TYPES, 3, CounterCommands::incrementByFloat, WRITES, GROWS));
 
     private CounterCommands() {
     }

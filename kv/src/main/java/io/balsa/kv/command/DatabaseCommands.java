@@ -1,6 +1,9 @@
 package io.balsa.kv.command;
 
+import static io.balsa.kv.command.CommandSpec.keyless;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.SEARCHES;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,15 +15,18 @@ import io.balsa.kv.data.KvReply;
 /** Executes the commands that name no key. */
 final class DatabaseCommands {
     static final List<CommandSpec> ALL = List.of(
-        CommandSpec.keyless("DBSIZE", 1, (keys, arguments) -> new KvReply.Int(keys.size())),
-        CommandSpec.keyless("KEYS", 2, (keys, arguments) -> new KvReply.Values(matching(keys, arguments.get(0), null))),
-        CommandSpec.keyless("SCAN", -2, DatabaseCommands::scan),
-        CommandSpec.keyless("RANDOMKEY", 1, (keys, arguments) -> Replies.bulk(randomKey(keys))),
-        CommandSpec.keyless("FLUSHALL", -1, DatabaseCommands::flush, WRITES),
-        CommandSpec.keyless("FLUSHDB", -1, DatabaseCommands::flush, WRITES),
-        CommandSpec.keyless("PUBLISH", 3, DatabaseCommands::publish, WRITES));
+        keyless("DBSIZE", STORE_TYPES, 1, (keys, arguments) -> new KvReply.Int(keys.size())),
+        keyless("KEYS", STORE_TYPES, 2, (keys, arguments) -> new KvReply.Values(matching(keys, arguments.get(0), null)))
+            .costs(SEARCHES),
+        keyless("SCAN", STORE_TYPES, -2, DatabaseCommands::scan).costs(SEARCHES),
+        keyless("RANDOMKEY", STORE_TYPES, 1, (keys, arguments) -> Replies.bulk(randomKey(keys))).costs(SEARCHES),
+        keyless("FLUSHALL", STORE_TYPES, -1, DatabaseCommands::flush, WRITES),
+        keyless("FLUSHDB", STORE_TYPES, -1, DatabaseCommands::flush, WRITES),
+        keyless("PUBLISH", STORE_TYPES, 3, DatabaseCommands::publish, WRITES));
 
     private static final int RANDOM_KEY_DEPTH = 256;
+    /** The steps of beginning a walk over the keys. */
+    private static final int SEEK_STEPS = 16;
 
     private DatabaseCommands() {
     }
@@ -34,18 +40,17 @@ final class DatabaseCommands {
 
     private static List<byte[]> matching(Keyspace keys, byte[] pattern, String type) {
         final byte[] prefix = Glob.prefix(pattern);
-        final Glob glob = Glob.bounded(pattern);
-        final List<byte[]> found = new ArrayList<>();
+        final Glob glob = Glob.bounded(pattern, keys.work());
+        final Replies.Items<byte[]> found = Replies.Items.ofStrings(keys);
         for (final byte[] key : keys.keysFrom(prefix)) {
             if (!startsWith(key, prefix, prefix.length)) {
                 break;
             }
             if (glob.matches(key) && (type == null || keys.get(key).type().name().equals(type))) {
-                Replies.requireRoom(found.size() + 1L);
                 found.add(key);
             }
         }
-        return found;
+        return found.list();
     }
 
     /** Draws a key byte by byte, as down a trie. The chances differ, but the work is small with any number of keys. */
@@ -71,6 +76,7 @@ final class DatabaseCommands {
     }
 
     private static byte[] firstFrom(Keyspace keys, byte[] first) {
+        keys.work().step(SEEK_STEPS);
         final Iterator<byte[]> following = keys.keysFrom(first).iterator();
         return following.hasNext() ? following.next() : null;
     }

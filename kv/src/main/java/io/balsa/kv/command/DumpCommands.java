@@ -4,28 +4,45 @@ import static io.balsa.kv.command.CommandSpec.ofKey;
 import static io.balsa.kv.command.CommandSpec.Trait.AMPLIFIES;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.LISTS;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.List;
 
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.Value;
 
 /** Executes DUMP and RESTORE, whose payloads Redis reads and writes too. */
 final class DumpCommands {
     static final List<CommandSpec> ALL = List.of(
-        ofKey("DUMP", 2, DumpCommands::dump),
-        ofKey("RESTORE", -4, DumpCommands::restore, WRITES, GROWS, AMPLIFIES),
+        ofKey("DUMP", STORE_TYPES, 2, DumpCommands::dump).costs(LISTS),
+        ofKey("RESTORE", STORE_TYPES, -4, DumpCommands::restore, WRITES, GROWS, AMPLIFIES),
         // What MIGRATE sends from a node of a Redis Cluster.
-        ofKey("RESTORE-ASKING", -4, DumpCommands::restore, WRITES, GROWS, AMPLIFIES));
+        ofKey("RESTORE-ASKING", STORE_TYPES, -4, DumpCommands::restore, WRITES, GROWS, AMPLIFIES));
 
     private static final int HIGHEST_FREQUENCY = 255;
+    /** A buffer that has just doubled, and the payload. */
+    private static final int COPIES_OF_A_DUMP = 3;
 
     private DumpCommands() {
     }
 
     private static KvReply dump(Keyspace keys, List<byte[]> arguments) {
         final Value value = keys.get(arguments.get(0));
-        return Replies.bulk(value == null ? null : RdbPayload.write(value));
+        if (value == null) {
+            return KvReply.Bulk.ABSENT;
+        }
+        long bytes = 0;
+        for (final byte[] part : value.parts()) {
+            keys.work().read(part.length);
+            bytes += part.length + 1L;
+            if (bytes > Limits.REPLY_BYTES) {
+                break; // the writing ends there too
+            }
+        }
+        keys.work().hold(COPIES_OF_A_DUMP * bytes);
+        return Replies.bulk(RdbPayload.write(value, keys.work()));
     }
 
     private static KvReply restore(Keyspace keys, List<byte[]> arguments) {
@@ -54,7 +71,7 @@ final class DumpCommands {
         if (ttl < 0) {
             throw new CommandException("Invalid TTL value, must be >= 0");
         }
-        keys.put(arguments.get(0), RdbPayload.read(arguments.get(2)),
+        keys.put(arguments.get(0), RdbPayload.read(arguments.get(2), keys.work()),
             ttl == 0 ? Keyspace.NEVER : form.expiry(keys, ttl, "restore"));
         return KvReply.Ok.OK;
     }

@@ -1,9 +1,12 @@
 package io.balsa.kv.command;
 
+import static io.balsa.kv.command.CommandSpec.keyless;
 import static io.balsa.kv.command.CommandSpec.ofKey;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
+import static io.balsa.kv.command.CommandSpec.Trait.SETS_EXPIRY;
 import static io.balsa.kv.command.CommandSpec.Trait.SHOWS_TIME;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -21,12 +24,12 @@ final class ExpiryCommands {
         setting("PEXPIRE", ExpiryForm.PX),
         setting("EXPIREAT", ExpiryForm.EXAT),
         setting("PEXPIREAT", ExpiryForm.PXAT),
-        ofKey("TTL", 2, showing(ExpiryForm.EX), SHOWS_TIME),
-        ofKey("PTTL", 2, showing(ExpiryForm.PX), SHOWS_TIME),
-        ofKey("EXPIRETIME", 2, showing(ExpiryForm.EXAT)),
-        ofKey("PEXPIRETIME", 2, showing(ExpiryForm.PXAT)),
-        ofKey("PERSIST", 2, (keys, arguments) -> Replies.flag(persist(keys, arguments.get(0))), WRITES),
-        CommandSpec.keyless("TIME", 1, (keys, arguments) -> time(keys.now()), SHOWS_TIME));
+        ofKey("TTL", STORE_TYPES, 2, showing(ExpiryForm.EX), SHOWS_TIME),
+        ofKey("PTTL", STORE_TYPES, 2, showing(ExpiryForm.PX), SHOWS_TIME),
+        ofKey("EXPIRETIME", STORE_TYPES, 2, showing(ExpiryForm.EXAT)),
+        ofKey("PEXPIRETIME", STORE_TYPES, 2, showing(ExpiryForm.PXAT)),
+        ofKey("PERSIST", STORE_TYPES, 2, (keys, arguments) -> Replies.flag(persist(keys, arguments.get(0))), WRITES),
+        keyless("TIME", STORE_TYPES, 1, (keys, arguments) -> time(keys.now()), SHOWS_TIME));
 
     private enum Condition {
         NX, XX, GT, LT
@@ -46,7 +49,8 @@ final class ExpiryCommands {
 
     private static CommandSpec setting(String name, ExpiryForm form) {
         final String command = name.toLowerCase(Locale.ROOT);
-        return ofKey(name, -3, (keys, arguments) -> expire(keys, arguments, form, command), WRITES, GROWS);
+        return ofKey(name, STORE_TYPES, -3, (keys, arguments) -> expire(keys, arguments, form, command), WRITES, GROWS,
+            SETS_EXPIRY);
     }
 
     private static KvReply expire(Keyspace keys, List<byte[]> arguments, ExpiryForm form, String command) {
@@ -62,8 +66,8 @@ final class ExpiryCommands {
             allowed &= switch (condition) {
                 case NX -> present == Keyspace.NEVER;
                 case XX -> present != Keyspace.NEVER;
-                case GT -> wanted > present;
-                case LT -> wanted < present;
+                case GT -> keys.dateOf(wanted) > keys.dateOf(present);
+                case LT -> keys.dateOf(wanted) < keys.dateOf(present);
             };
         }
         if (allowed) {
@@ -95,7 +99,7 @@ final class ExpiryCommands {
             if (keys.get(arguments.get(0)) == null) {
                 return new KvReply.Int(-2);
             }
-            final long expiresAt = keys.expiresAt(arguments.get(0));
+            final long expiresAt = keys.dateOf(keys.expiresAt(arguments.get(0)));
             return new KvReply.Int(expiresAt == Keyspace.NEVER ? -1 : form.amount(expiresAt, keys.now()));
         };
     }

@@ -25,16 +25,17 @@ enum ExpiryForm {
     long expiry(Keyspace keys, long amount, String command) {
         try {
             final long millis = Math.multiplyExact(amount, unitMillis);
-            if (!relative) {
-                keys.now(); // whether the expiry is due depends on it
+            if (relative) {
+                return Math.min(keys.after(millis), Keyspace.NEVER - 1);
             }
-            return Math.min(relative ? keys.after(millis) : millis, Keyspace.NEVER - 1);
+            keys.now(); // whether the expiry is due depends on it
+            return keys.on(Math.min(millis, Keyspace.NEVER - 1));
         } catch (ArithmeticException overflow) {
             throw invalid(command);
         }
     }
 
-    /** Returns an expiry in this form, rounded to the nearest unit. */
+    /** Returns the date of an expiry in this form, rounded to the nearest unit. */
     long amount(long expiresAt, long now) {
         return Long.divideUnsigned((relative ? expiresAt - now : expiresAt) + unitMillis / 2, unitMillis);
     }

@@ -9,24 +9,36 @@ import java.io.ByteArrayOutputStream;
 public final class Glob {
     private static final long STEPS_AT_FIRST = 1 << 24;
     private static final long STEPS_PER_BYTE = 64;
+    /** So many steps over bytes take about as long as a step of {@link Work}. */
+    private static final int STEPS_PER_WORK = 4;
     private static final int MISMATCH = -1;
 
     private final byte[] pattern;
+    private final Work work;
     private long stepsLeft;
+    /** What {@link #stepsLeft} would be without the steps that {@link #work} has yet to count. */
+    private long counted;
 
-    private Glob(byte[] pattern, long steps) {
+    private Glob(byte[] pattern, long steps, Work work) {
         this.pattern = pattern;
+        this.work = work;
+        this.counted = steps;
         this.stepsLeft = steps;
     }
 
     /** Returns a matcher for the texts of one command, whose work is linear in their bytes. */
     public static Glob bounded(byte[] pattern) {
-        return new Glob(pattern, STEPS_AT_FIRST);
+        return bounded(pattern, Work.unbounded());
+    }
+
+    /** As {@link #bounded(byte[])}, and counts the steps of each match. */
+    static Glob bounded(byte[] pattern, Work work) {
+        return new Glob(pattern, STEPS_AT_FIRST, work);
     }
 
     /** Tells whether the whole text matches, however many steps that takes. */
     public static boolean matches(byte[] pattern, byte[] text) {
-        return new Glob(pattern, Long.MAX_VALUE / 2).matches(text);
+        return new Glob(pattern, Long.MAX_VALUE / 2, Work.unbounded()).matches(text);
     }
 
     /**
@@ -39,12 +51,29 @@ public final class Glob {
             return pattern.length == 0 || (pattern.length == 1 && pattern[0] == '*');
         }
         stepsLeft += STEPS_PER_BYTE * text.length;
+        counted += STEPS_PER_BYTE * text.length;
+        final boolean matches = walk(text);
+        count();
+        return matches;
+    }
+
+    private void count() {
+        final long steps = (counted - stepsLeft) / STEPS_PER_WORK;
+        counted -= steps * STEPS_PER_WORK;
+        work.step(steps);
+    }
+
+    private boolean walk(byte[] text) {
         int at = 0;
         int read = 0;
         int afterStar = MISMATCH;
         int starEnd = 0;
         while (at < pattern.length || read < text.length) {
+            if (counted - stepsLeft > STEPS_AT_FIRST) {
+                count(); // the steps that long texts have earned may be many more
+            }
             if (--stepsLeft < 0) {
+                count();
                 throw new CommandException("the pattern takes too many steps to match; use a shorter one");
             }
             if (at < pattern.length && pattern[at] == '*') {

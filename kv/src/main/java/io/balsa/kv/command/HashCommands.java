@@ -3,6 +3,8 @@ package io.balsa.kv.command;
 import static io.balsa.kv.command.CommandSpec.ofKey;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.LISTS;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.List;
 
@@ -15,17 +17,20 @@ import io.balsa.kv.data.Sequence;
 /** Executes the commands on hashes, beside those of {@link TableCommands}. */
 final class HashCommands {
     static final List<CommandSpec> ALL = List.of(
-        ofKey("HGET", 3, (keys, arguments) -> Replies.bulk(field(keys, arguments))),
-        ofKey("HMGET", -3, HashCommands::getSeveral),
-        ofKey("HSTRLEN", 3, HashCommands::length),
-        ofKey("HGETALL", 2, (keys, arguments) -> Replies.pairs(KvReply.Shape.MAP, fields(keys, arguments))),
-        ofKey("HKEYS", 2, (keys, arguments) -> Replies.strings(fields(keys, arguments), Element::name)),
-        ofKey("HVALS", 2, (keys, arguments) -> Replies.strings(fields(keys, arguments), Element::value)),
-        ofKey("HSET", -4, HashCommands::set, WRITES, GROWS),
-        ofKey("HMSET", -4, HashCommands::setSeveral, WRITES, GROWS),
-        ofKey("HSETNX", 4, HashCommands::setIfAbsent, WRITES, GROWS),
-        ofKey("HINCRBY", 4, HashCommands::increment, WRITES, GROWS),
-        ofKey("HINCRBYFLOAT", 4, HashCommands::incrementByFloat, WRITES, GROWS));
+        ofKey("HGET", STORE_TYPES, 3, (keys, arguments) -> Replies.bulk(field(keys, arguments))),
+        ofKey("HMGET", STORE_TYPES, -3, HashCommands::getSeveral),
+        ofKey("HSTRLEN", STORE_TYPES, 3, HashCommands::length),
+        ofKey("HGETALL", STORE_TYPES, 2,
+            (keys, arguments) -> Replies.pairs(keys, KvReply.Shape.MAP, fields(keys, arguments))).costs(LISTS),
+        ofKey("HKEYS", STORE_TYPES, 2,
+            (keys, arguments) -> Replies.strings(keys, fields(keys, arguments), Element::name)).costs(LISTS),
+        ofKey("HVALS", STORE_TYPES, 2,
+            (keys, arguments) -> Replies.strings(keys, fields(keys, arguments), Element::value)).costs(LISTS),
+        ofKey("HSET", STORE_TYPES, -4, HashCommands::set, WRITES, GROWS),
+        ofKey("HMSET", STORE_TYPES, -4, HashCommands::setSeveral, WRITES, GROWS),
+        ofKey("HSETNX", STORE_TYPES, 4, HashCommands::setIfAbsent, WRITES, GROWS),
+        ofKey("HINCRBY", STORE_TYPES, 4, HashCommands::increment, WRITES, GROWS),
+        ofKey("HINCRBYFLOAT", STORE_TYPES, 4, HashCommands::incrementByFloat, WRITES, GROWS));
 
     private HashCommands() {
     }
@@ -49,7 +54,7 @@ final class HashCommands {
 
     private static KvReply getSeveral(Keyspace keys, List<byte[]> arguments) {
         final HashValue hash = TypedKeys.hash(keys, arguments.get(0));
-        return Replies.strings(Words.afterFirst(arguments), name -> valueOf(hash.find(name)));
+        return Replies.strings(keys, Words.afterFirst(arguments), name -> valueOf(hash.find(name)));
     }
 
     private static KvReply length(Keyspace keys, List<byte[]> arguments) {
@@ -62,7 +67,10 @@ final class HashCommands {
         final HashValue before = TypedKeys.hash(keys, arguments.get(0));
         HashValue after = before;
         for (int i = 1; i < arguments.size(); i += 2) {
+            final boolean wasPacked = after.table().isPacked();
             after = after.with(Element.field(arguments.get(i), arguments.get(i + 1)));
+            // Only here can one command rebuild a table again and again: by long and short values in turn.
+            keys.work().step(wasPacked == after.table().isPacked() ? 0 : after.size());
         }
         keys.put(arguments.get(0), after);
         return new KvReply.Int(after.size() - before.size());

@@ -1,9 +1,12 @@
 package io.balsa.kv.command;
 
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.ofKeys;
 import static io.balsa.kv.command.CommandSpec.Trait.AMPLIFIES;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.raft.spi.Levels.FIRST;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.Arrays;
 import java.util.List;
@@ -14,15 +17,15 @@ import io.balsa.kv.data.Value;
 /** Executes the commands on keys of any type. */
 final class KeyCommands {
     static final List<CommandSpec> ALL = List.of(
-        CommandSpec.ofKeys("EXISTS", -2, -1, KeyCommands::exists),
-        CommandSpec.ofKeys("TOUCH", -2, -1, KeyCommands::exists),
-        ofKey("TYPE", 2, KeyCommands::type),
-        ofKey("BALSA.REVISION", 2, (keys, arguments) -> new KvReply.Int(keys.revision(arguments.get(0)))),
-        CommandSpec.ofKeys("DEL", -2, -1, KeyCommands::delete, WRITES),
-        CommandSpec.ofKeys("UNLINK", -2, -1, KeyCommands::delete, WRITES),
-        CommandSpec.ofKeys("RENAME", 3, 2, KeyCommands::rename, WRITES, GROWS),
-        CommandSpec.ofKeys("RENAMENX", 3, 2, KeyCommands::renameIfAbsent, WRITES, GROWS),
-        CommandSpec.ofKeys("COPY", -3, 2, KeyCommands::copy, WRITES, GROWS, AMPLIFIES));
+        ofKeys("EXISTS", FIRST, -2, -1, KeyCommands::exists),
+        ofKeys("TOUCH", STORE_TYPES, -2, -1, KeyCommands::exists),
+        ofKey("TYPE", STORE_TYPES, 2, KeyCommands::type),
+        ofKey("BALSA.REVISION", STORE_TYPES, 2, (keys, arguments) -> new KvReply.Int(keys.revision(arguments.get(0)))),
+        ofKeys("DEL", FIRST, -2, -1, KeyCommands::delete, WRITES),
+        ofKeys("UNLINK", STORE_TYPES, -2, -1, KeyCommands::delete, WRITES),
+        ofKeys("RENAME", STORE_TYPES, 3, 2, KeyCommands::rename, WRITES, GROWS),
+        ofKeys("RENAMENX", STORE_TYPES, 3, 2, KeyCommands::renameIfAbsent, WRITES, GROWS),
+        ofKeys("COPY", STORE_TYPES, -3, 2, KeyCommands::copy, WRITES, GROWS, AMPLIFIES));
 
     private KeyCommands() {
     }

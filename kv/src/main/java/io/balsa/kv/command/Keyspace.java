@@ -12,7 +12,7 @@ public interface Keyspace {
     /** Returns the value of a key, or null. */
     Value get(byte[] key);
 
-    /** Returns when a key expires, in milliseconds since 1970; {@link #NEVER} also for an absent key. */
+    /** Returns a key's expiry, for {@link #put} and {@link #dateOf}; {@link #NEVER} also for an absent key. */
     long expiresAt(byte[] key);
 
     /** Sets a key and its expiry, and gives it a new revision. An expiry that is due removes the key. */
@@ -39,7 +39,7 @@ public interface Keyspace {
     long revision(byte[] key);
 
     /**
-     * Returns the cluster time. A command calls this whenever its reply or its effect depends on an absolute time,
+     * Returns the cluster's date. A command calls this whenever its reply or its effect depends on an absolute time,
      * one in its arguments too: that is how a script is known to need the present time.
      */
     long now();
@@ -52,8 +52,21 @@ public interface Keyspace {
      */
     long after(long millis);
 
+    /** Returns the expiry that is due at a date, in milliseconds since 1970. */
+    default long on(long date) {
+        return date;
+    }
+
+    /** Returns the date at which an expiry is due, if the clocks go on as they are; {@link #NEVER} for that. */
+    default long dateOf(long expiry) {
+        return expiry;
+    }
+
     /** Returns chance for a command that only reads. A write takes its chance from a digest and the time. */
     RandomGenerator random();
+
+    /** Returns where a command counts its steps and its memory. */
+    Work work();
 
     /** Sends a message to the subscribers of a channel, once the command is committed. */
     void publish(byte[] channel, byte[] message);

@@ -18,11 +18,11 @@ record MultiPop(List<byte[]> keys, boolean fromLast, long count) {
     }
 
     /** Takes from the first key that has elements, and answers them with that key. */
-    <E> KvReply run(Function<byte[], Sequence<E>> take, Function<E, KvReply> reply) {
+    <E> KvReply run(Keyspace keyspace, Function<byte[], Sequence<E>> take, Function<E, KvReply> reply) {
         for (final byte[] key : keys) {
             final Sequence<E> taken = take.apply(key);
             if (taken.size() > 0) {
-                return KvReply.Many.array(Replies.bulk(key), Replies.array(taken.walk(fromLast), reply));
+                return KvReply.Many.array(Replies.bulk(key), Replies.slice(keyspace, taken, fromLast, reply));
             }
         }
         return KvReply.Many.ABSENT;

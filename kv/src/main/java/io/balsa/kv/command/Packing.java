@@ -14,8 +14,8 @@ import io.balsa.kv.data.Decimal;
 enum Packing {
     INTSET, ZIPLIST, LISTPACK;
 
-    private static final int END = 0xFF;
-    private static final int UNKNOWN_COUNT = 0xFFFF;
+    static final int END = 0xFF;
+    static final int UNKNOWN_COUNT = 0xFFFF;
     private static final int LONG_PREVIOUS_LENGTH = 0xFE;
 
     void unpack(byte[] packed, Consumer<byte[]> entries) {

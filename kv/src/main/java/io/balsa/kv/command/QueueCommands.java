@@ -1,9 +1,12 @@
 package io.balsa.kv.command;
 
+import static io.balsa.kv.command.CommandSpec.keyless;
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.ofKeys;
 import static io.balsa.kv.command.CommandSpec.Trait.BLOCKS;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.List;
 
@@ -17,20 +20,20 @@ final class QueueCommands {
     private static final boolean RIGHT = true;
 
     static final List<CommandSpec> ALL = List.of(
-        ofKey("LPUSH", -3, pushing(LEFT), WRITES, GROWS),
-        ofKey("RPUSH", -3, pushing(RIGHT), WRITES, GROWS),
-        ofKey("LPUSHX", -3, ifPresent(pushing(LEFT)), WRITES, GROWS),
-        ofKey("RPUSHX", -3, ifPresent(pushing(RIGHT)), WRITES, GROWS),
-        ofKey("LPOP", -2, (keys, arguments) -> pop(keys, arguments, LEFT), WRITES),
-        ofKey("RPOP", -2, (keys, arguments) -> pop(keys, arguments, RIGHT), WRITES),
-        CommandSpec.ofKeys("BLPOP", -3, -2, (keys, arguments) -> popAny(keys, arguments, LEFT), WRITES, BLOCKS),
-        CommandSpec.ofKeys("BRPOP", -3, -2, (keys, arguments) -> popAny(keys, arguments, RIGHT), WRITES, BLOCKS),
-        CommandSpec.keyless("LMPOP", -4, (keys, arguments) -> popSeveral(keys, arguments, false), WRITES),
-        CommandSpec.keyless("BLMPOP", -5, (keys, arguments) -> popSeveral(keys, arguments, true), WRITES, BLOCKS),
-        CommandSpec.ofKeys("RPOPLPUSH", 3, 2, QueueCommands::move, WRITES, GROWS),
-        CommandSpec.ofKeys("BRPOPLPUSH", 4, 2, QueueCommands::move, WRITES, GROWS, BLOCKS),
-        CommandSpec.ofKeys("LMOVE", 5, 2, QueueCommands::move, WRITES, GROWS),
-        CommandSpec.ofKeys("BLMOVE", 6, 2, QueueCommands::move, WRITES, GROWS, BLOCKS));
+        ofKey("LPUSH", STORE_TYPES, -3, pushing(LEFT), WRITES, GROWS),
+        ofKey("RPUSH", STORE_TYPES, -3, pushing(RIGHT), WRITES, GROWS),
+        ofKey("LPUSHX", STORE_TYPES, -3, ifPresent(pushing(LEFT)), WRITES, GROWS),
+        ofKey("RPUSHX", STORE_TYPES, -3, ifPresent(pushing(RIGHT)), WRITES, GROWS),
+        ofKey("LPOP", STORE_TYPES, -2, (keys, arguments) -> pop(keys, arguments, LEFT), WRITES),
+        ofKey("RPOP", STORE_TYPES, -2, (keys, arguments) -> pop(keys, arguments, RIGHT), WRITES),
+        ofKeys("BLPOP", STORE_TYPES, -3, -2, (keys, arguments) -> popAny(keys, arguments, LEFT), WRITES, BLOCKS),
+        ofKeys("BRPOP", STORE_TYPES, -3, -2, (keys, arguments) -> popAny(keys, arguments, RIGHT), WRITES, BLOCKS),
+        keyless("LMPOP", STORE_TYPES, -4, (keys, arguments) -> popSeveral(keys, arguments, false), WRITES),
+        keyless("BLMPOP", STORE_TYPES, -5, (keys, arguments) -> popSeveral(keys, arguments, true), WRITES, BLOCKS),
+        ofKeys("RPOPLPUSH", STORE_TYPES, 3, 2, QueueCommands::move, WRITES, GROWS),
+        ofKeys("BRPOPLPUSH", STORE_TYPES, 4, 2, QueueCommands::move, WRITES, GROWS, BLOCKS),
+        ofKeys("LMOVE", STORE_TYPES, 5, 2, QueueCommands::move, WRITES, GROWS),
+        ofKeys("BLMOVE", STORE_TYPES, 6, 2, QueueCommands::move, WRITES, GROWS, BLOCKS));
 
     private QueueCommands() {
     }
@@ -59,7 +62,7 @@ final class QueueCommands {
             return counted ? KvReply.Many.ABSENT : KvReply.Bulk.ABSENT;
         }
         final Sequence<byte[]> taken = take(keys, arguments.get(0), right, count);
-        return counted ? Replies.strings(taken.walk(right), item -> item) : Replies.bulk(taken.get(0));
+        return counted ? Replies.slice(keys, taken, right) : Replies.bulk(taken.get(0));
     }
 
     private static KvReply popAny(Keyspace keys, List<byte[]> arguments, boolean right) {
@@ -74,7 +77,7 @@ final class QueueCommands {
 
     private static KvReply popSeveral(Keyspace keys, List<byte[]> arguments, boolean blocks) {
         final MultiPop pop = MultiPop.read(arguments, blocks, "LEFT", "RIGHT");
-        return pop.run(key -> take(keys, key, pop.fromLast(), pop.count()), Replies::bulk);
+        return pop.run(keys, key -> take(keys, key, pop.fromLast(), pop.count()), Replies::bulk);
     }
 
     /** Executes {@code source target [end end] [timeout]}; the arity of each command says which words are there. */
@@ -100,6 +103,7 @@ final class QueueCommands {
         final ListValue list = TypedKeys.list(keys, key);
         final Span span = Span.atEnd(right, count, list.size());
         Replies.requireRoom(span.length());
+        span.cut(list.items()).forEach(item -> keys.work().read(item.length)); // a later error may undo the removal
         TypedKeys.resize(keys, key, list, list.spliced(span.from(), span.to(), List.of()));
         return span.cut(list.items());
     }

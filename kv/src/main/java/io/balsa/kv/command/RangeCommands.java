@@ -1,9 +1,13 @@
 package io.balsa.kv.command;
 
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.ofKeys;
 import static io.balsa.kv.command.CommandSpec.Trait.AMPLIFIES;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.LISTS;
+import static io.balsa.kv.command.Effort.SEARCHES;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.List;
 
@@ -15,18 +19,18 @@ import io.balsa.kv.data.SortedSetValue;
 /** Executes the commands on ranges of sorted sets. */
 final class RangeCommands {
     static final List<CommandSpec> ALL = List.of(
-        ofKey("ZRANGE", -4, reading(null, false)),
-        ofKey("ZREVRANGE", -4, reading(RangeKind.RANK, true)),
-        ofKey("ZRANGEBYSCORE", -4, reading(RangeKind.SCORE, false)),
-        ofKey("ZREVRANGEBYSCORE", -4, reading(RangeKind.SCORE, true)),
-        ofKey("ZRANGEBYLEX", -4, reading(RangeKind.LEX, false)),
-        ofKey("ZREVRANGEBYLEX", -4, reading(RangeKind.LEX, true)),
-        ofKey("ZCOUNT", 4, counting(RangeKind.SCORE, false)),
-        ofKey("ZLEXCOUNT", 4, counting(RangeKind.LEX, false)),
-        ofKey("ZREMRANGEBYRANK", 4, counting(RangeKind.RANK, true), WRITES),
-        ofKey("ZREMRANGEBYSCORE", 4, counting(RangeKind.SCORE, true), WRITES),
-        ofKey("ZREMRANGEBYLEX", 4, counting(RangeKind.LEX, true), WRITES),
-        CommandSpec.ofKeys("ZRANGESTORE", -5, 2, RangeCommands::store, WRITES, GROWS, AMPLIFIES));
+        ofKey("ZRANGE", STORE_TYPES, -4, reading(null, false)).costs(LISTS),
+        ofKey("ZREVRANGE", STORE_TYPES, -4, reading(RangeKind.RANK, true)).costs(LISTS),
+        ofKey("ZRANGEBYSCORE", STORE_TYPES, -4, reading(RangeKind.SCORE, false)).costs(LISTS),
+        ofKey("ZREVRANGEBYSCORE", STORE_TYPES, -4, reading(RangeKind.SCORE, true)).costs(LISTS),
+        ofKey("ZRANGEBYLEX", STORE_TYPES, -4, reading(RangeKind.LEX, false)).costs(LISTS),
+        ofKey("ZREVRANGEBYLEX", STORE_TYPES, -4, reading(RangeKind.LEX, true)).costs(LISTS),
+        ofKey("ZCOUNT", STORE_TYPES, 4, counting(RangeKind.SCORE, false)),
+        ofKey("ZLEXCOUNT", STORE_TYPES, 4, counting(RangeKind.LEX, false)),
+        ofKey("ZREMRANGEBYRANK", STORE_TYPES, 4, counting(RangeKind.RANK, true), WRITES),
+        ofKey("ZREMRANGEBYSCORE", STORE_TYPES, 4, counting(RangeKind.SCORE, true), WRITES),
+        ofKey("ZREMRANGEBYLEX", STORE_TYPES, 4, counting(RangeKind.LEX, true), WRITES),
+        ofKeys("ZRANGESTORE", STORE_TYPES, -5, 2, RangeCommands::store, WRITES, GROWS, AMPLIFIES).costs(SEARCHES));
 
     private RangeCommands() {
     }
@@ -34,22 +38,25 @@ final class RangeCommands {
     private static CommandSpec.Body reading(RangeKind kind, boolean backwards) {
         return (keys, arguments) -> {
             final Query query = new Query(arguments, kind, backwards, false);
-            return Replies.elements(query.select(keys), query.withScores);
+            return Replies.elements(keys, query.select(keys), query.withScores);
         };
     }
 
     private static KvReply store(Keyspace keys, List<byte[]> arguments) {
         final Query query = new Query(Words.afterFirst(arguments), null, false, true);
-        return TypedKeys.overwrite(keys, arguments.get(0), SortedSetValue.of(query.select(keys)));
+        final Iterable<Element> members = query.select(keys);
+        members.forEach(member -> SetAlgebra.countCopy(keys.work(), member, true, true));
+        return TypedKeys.overwrite(keys, arguments.get(0), SortedSetValue.of(members));
     }
 
     private static CommandSpec.Body counting(RangeKind kind, boolean removes) {
         return (keys, arguments) -> {
             final RangeKind.Range range = kind.read(arguments.get(1), arguments.get(2), false);
             final SortedSetValue set = TypedKeys.sortedSet(keys, arguments.get(0));
-            final Span span = range.in(set.ranked());
+            final Sequence<Element> ranked = TypedKeys.ranked(keys, set);
+            final Span span = range.in(ranked);
             if (removes) {
-                TypedKeys.removeAll(keys, arguments.get(0), set, span.cut(set.ranked()));
+                TypedKeys.removeAll(keys, arguments.get(0), set, span.cut(ranked), span.length());
             }
             return new KvReply.Int(span.length());
         };
@@ -96,7 +103,7 @@ final class RangeCommands {
 
         Iterable<Element> select(Keyspace keys) {
             final RangeKind.Range range = kind.read(arguments.get(1), arguments.get(2), backwards);
-            final Sequence<Element> ranked = TypedKeys.sortedSet(keys, arguments.get(0)).ranked();
+            final Sequence<Element> ranked = TypedKeys.ranked(keys, TypedKeys.sortedSet(keys, arguments.get(0)));
             final Span span = range.in(ranked);
             return (kind == RangeKind.RANK ? span : span.limited(offset, count, backwards)).cut(ranked).walk(backwards);
         }

@@ -11,6 +11,7 @@ import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.Element;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.SortedSetValue;
+import io.balsa.kv.data.StreamValue;
 import io.balsa.kv.data.TableValue;
 import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
@@ -20,6 +21,7 @@ public final class RdbPayload {
     /** Ends the error for a sound payload that unpacks to too much. */
     public static final String COPY_IN_PIECES = "copy the key with balsa import";
     public static final String FIELDS_EXPIRE = "fields that expire are not supported; HPERSIST them first";
+    public static final String HAS_GROUPS = "consumer groups are not supported; XGROUP DESTROY them first";
     static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
 
     /** That of Redis 5. A server takes every version up to its own. */
@@ -37,8 +39,13 @@ public final class RdbPayload {
             || payload[0] == RdbReader.HASH_EXPIRING_VALKEY;
     }
 
+    /** Tells by its first byte whether a payload holds a stream. */
+    public static boolean hasStream(byte[] payload) {
+        return payload.length > 0 && RdbReader.STREAMS.contains((int) payload[0]);
+    }
+
     /** Writes a value in the plain encoding of its type. */
-    static byte[] write(Value value) {
+    static byte[] write(Value value, Work work) {
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(switch (value.type()) {
             case STRING -> RdbReader.STRING;
@@ -46,7 +53,12 @@ public final class RdbPayload {
             case SET -> RdbReader.SET;
             case HASH -> RdbReader.HASH;
             case ZSET -> RdbReader.ZSET;
+            case STREAM -> RdbReader.STREAM;
         });
+        if (value instanceof StreamValue stream) {
+            RdbStreams.write(out, stream, work);
+            return sealed(out);
+        }
         if (value.type() != ValueType.STRING) {
             writeLength(out, value instanceof TableValue table ? table.size() : value.partCount());
         }
@@ -59,23 +71,32 @@ public final class RdbPayload {
         } else {
             value.parts().forEach(part -> writeString(out, part));
         }
-        return withFooter(out.toByteArray());
+        return sealed(out);
     }
 
     static byte[] withFooter(byte[] body) {
-        final byte[] payload = Arrays.copyOf(body, body.length + FOOTER_BYTES);
-        littleEndian(payload).position(body.length).putShort(VERSION).putLong(crc(payload));
+        return sealed(Arrays.copyOf(body, body.length + FOOTER_BYTES));
+    }
+
+    private static byte[] sealed(ByteArrayOutputStream body) {
+        body.writeBytes(new byte[FOOTER_BYTES]);
+        return sealed(body.toByteArray());
+    }
+
+    /** Fills in the footer, for which the payload has room. */
+    private static byte[] sealed(byte[] payload) {
+        littleEndian(payload).position(payload.length - FOOTER_BYTES).putShort(VERSION).putLong(crc(payload));
         return payload;
     }
 
     /** Reads a payload of any version: a new encoding has always come with a new type, and that is refused. */
-    static Value read(byte[] payload) {
+    static Value read(byte[] payload, Work work) {
         final ByteBuffer in = littleEndian(payload);
         if (payload.length < FOOTER_BYTES || in.getLong(payload.length - Long.BYTES) != crc(payload)) {
             throw new CommandException("DUMP payload version or checksum are wrong");
         }
         try {
-            return new RdbReader(in.limit(payload.length - FOOTER_BYTES)).read();
+            return new RdbReader(in.limit(payload.length - FOOTER_BYTES), work).read();
         } catch (BufferUnderflowException | IllegalArgumentException endsEarlyOrIsNoValue) {
             throw damaged();
         }
@@ -116,24 +137,32 @@ public final class RdbPayload {
         return new CommandException("Bad data format");
     }
 
-    private static void writeString(ByteArrayOutputStream out, byte[] string) {
-        if (out.size() + string.length > Limits.REPLY_BYTES) {
+    static void requireRoom(long bytes) {
+        if (bytes > Limits.REPLY_BYTES) {
             throw new CommandException("the dump would be longer than " + Limits.REPLY_BYTES
                 + " bytes; read the key in pieces");
         }
+    }
+
+    static void writeString(ByteArrayOutputStream out, byte[] string) {
+        requireRoom((long) out.size() + string.length);
         writeLength(out, string.length);
         out.writeBytes(string);
     }
 
-    private static void writeLength(ByteArrayOutputStream out, int length) {
-        if (length < 1 << 6) {
-            out.write(length);
+    /** Writes an unsigned number. */
+    static void writeLength(ByteArrayOutputStream out, long length) {
+        if (length != (length & Integer.MAX_VALUE)) {
+            out.write(RdbReader.LONG_NUMBER);
+            out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(length).array());
+        } else if (length < 1 << 6) {
+            out.write((int) length);
         } else if (length < 1 << 14) {
-            out.write(0x40 | (length >> Byte.SIZE));
-            out.write(length);
+            out.write(0x40 | (int) (length >> Byte.SIZE));
+            out.write((int) length);
         } else {
             out.write(0x80);
-            out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+            out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt((int) length).array());
         }
     }
 

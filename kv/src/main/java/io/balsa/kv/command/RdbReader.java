@@ -15,6 +15,8 @@ import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.Scores;
 import io.balsa.kv.data.SortedSetValue;
+import io.balsa.kv.data.StreamEntry;
+import io.balsa.kv.data.StreamId;
 import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
 
@@ -30,25 +32,37 @@ final class RdbReader {
     private static final int ZSET_ZIPLIST = 12;
     private static final int HASH_ZIPLIST = 13;
     private static final int LIST_ZIPLISTS = 14;
+    static final int STREAM = 15;
     private static final int HASH_LISTPACK = 16;
     private static final int ZSET_LISTPACK = 17;
     private static final int LIST_LISTPACKS = 18;
+    private static final int STREAM_WITH_COUNTERS = 19;
     private static final int SET_LISTPACK = 20;
+    private static final int STREAM_WITH_ACTIVE_TIMES = 21;
     static final int HASH_EXPIRING_VALKEY = 22;
     static final int HASH_EXPIRING = 24;
     static final int HASH_EXPIRING_LISTPACK = 25;
-    private static final Set<Integer> STREAMS = Set.of(15, 19, 21, 26, 27);
+    static final Set<Integer> STREAMS = Set.of(STREAM, STREAM_WITH_COUNTERS, STREAM_WITH_ACTIVE_TIMES, 26, 27);
+    /** Precedes a number of 64 bits. */
+    static final int LONG_NUMBER = 0x81;
+    /** The first id, the highest deleted id, and how many entries were ever added. No command here shows them. */
+    private static final int STREAM_COUNTERS = 5;
 
+    /** What a part takes beside its bytes, in the value and on the way there. */
+    private static final int PART_BYTES = 3 * Work.NODE_BYTES;
     private static final int PLAIN_NODE = 1;
     private static final int PACKED_NODE = 2;
     /** The longest back reference of LZF makes 264 bytes of 3. */
     private static final int LZF_BEST_RATIO = 88;
 
     private final ByteBuffer in;
+    private final Work work;
     private final List<byte[]> parts = new ArrayList<>();
     private long unpackedBytes;
+    private long entryBytes;
 
-    RdbReader(ByteBuffer in) {
+    RdbReader(ByteBuffer in, Work work) {
+        this.work = work;
         this.in = in;
     }
 
@@ -70,9 +84,52 @@ final class RdbReader {
             case ZSET_LISTPACK -> packed(ValueType.ZSET, Packing.LISTPACK);
             case HASH_EXPIRING_LISTPACK -> hashOfTriples();
             case HASH_EXPIRING, HASH_EXPIRING_VALKEY -> throw fieldsExpire();
-            default -> throw encoding == MODULE || STREAMS.contains(encoding)
-                ? new CommandException("Bad data format: streams and the types of modules are not supported")
+            case STREAM -> stream(0);
+            case STREAM_WITH_COUNTERS, STREAM_WITH_ACTIVE_TIMES -> stream(STREAM_COUNTERS);
+            case MODULE -> throw new CommandException("Bad data format: the types of modules are not supported");
+            default -> throw STREAMS.contains(encoding)
+                ? new CommandException("Bad data format: this encoding of streams is too new; "
+                    + RdbPayload.COPY_IN_PIECES)
                 : RdbPayload.damaged();
+        };
+    }
+
+    private Value stream(int counters) {
+        final List<byte[]> entries = new ArrayList<>();
+        for (int blocks = length(); blocks > 0; blocks--) {
+            final byte[] baseId = string();
+            parts.clear();
+            Packing.LISTPACK.unpack(string(), this::add);
+            RdbStreams.readBlock(baseId, parts.iterator(), entry -> {
+                entryBytes += entry.length();
+                if (entry.length() > Limits.COMMAND_BYTES) {
+                    throw tooLarge(Limits.COMMAND_BYTES + " bytes in one entry");
+                } else if (entryBytes > Limits.REPLY_BYTES) {
+                    throw tooLarge(Limits.REPLY_BYTES + " bytes");
+                } else if (entries.size() == Limits.REPLY_VALUES) {
+                    throw tooLarge(Limits.REPLY_VALUES + " values");
+                }
+                count(entry.length());
+                entries.add(entry.encoded());
+            });
+        }
+        require(length() == entries.size());
+        entries.addFirst(new StreamEntry(new StreamId(longNumber(), longNumber()), List.of()).encoded());
+        for (int i = 0; i < counters; i++) {
+            longNumber();
+        }
+        if (length() > 0) {
+            throw new CommandException("Bad data format: " + RdbPayload.HAS_GROUPS);
+        }
+        return finish(ValueType.STREAM, entries);
+    }
+
+    private long longNumber() {
+        final int first = unsignedByte(in);
+        return switch (first) {
+            case LONG_NUMBER -> Long.reverseBytes(in.getLong());
+            case LONG_NUMBER - 1 -> Integer.toUnsignedLong(Integer.reverseBytes(in.getInt()));
+            default -> Packing.length(first, in);
         };
     }
 
@@ -134,7 +191,13 @@ final class RdbReader {
         if (parts.size() == Limits.REPLY_VALUES) {
             throw tooLarge(Limits.REPLY_VALUES + " values");
         }
+        count(part.length);
         parts.add(part);
+    }
+
+    private void count(long partBytes) {
+        work.read(partBytes);
+        work.keep(PART_BYTES + partBytes);
     }
 
     private int length() {
@@ -157,6 +220,7 @@ final class RdbReader {
         final ByteBuffer source = ByteBuffer.wrap(bytes(in, compressedLength));
         require(length <= (long) LZF_BEST_RATIO * compressedLength);
         unpackedBytes += length;
+        work.hold(Math.min(length, Limits.REPLY_BYTES));
         if (unpackedBytes > Limits.REPLY_BYTES) {
             throw tooLarge(Limits.REPLY_BYTES + " bytes");
         }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 import io.balsa.kv.data.Element;
 import io.balsa.kv.data.Limits;
@@ -16,6 +17,15 @@ import io.balsa.kv.data.TableValue;
 /** Combines sets and sorted sets. Each operation looks at no more elements than its operands hold together. */
 enum SetAlgebra {
     UNION, INTER, DIFF;
+
+    /** An entry of a tree of the JDK. */
+    private static final int ENTRY_BYTES = 40;
+    /** A member's places in the lists that a result goes through. */
+    private static final int PLACE_BYTES = 12;
+    /** A member with another score. */
+    private static final int ELEMENT_BYTES = 32;
+    /** A set of up to so many members may be packed, so that each is made anew when it is read. */
+    private static final int FEW_MEMBERS = 128;
 
     /** Holds a set with the factor for its scores. */
     record Operand(TableValue set, double weight) {
@@ -34,58 +44,102 @@ enum SetAlgebra {
         }
     }
 
-    List<Element> apply(List<Operand> operands, Aggregate aggregate) {
+    List<Element> apply(Work work, List<Operand> operands, Aggregate aggregate) {
         return switch (this) {
-            case UNION -> union(operands, aggregate);
-            case INTER -> intersection(operands, aggregate, Long.MAX_VALUE);
-            case DIFF -> difference(operands);
+            case UNION -> union(work, operands, aggregate);
+            case INTER -> {
+                final List<Element> common = new ArrayList<>();
+                intersect(work, operands, aggregate, Long.MAX_VALUE, member -> {
+                    work.hold(PLACE_BYTES + ELEMENT_BYTES);
+                    common.add(member);
+                });
+                yield common;
+            }
+            case DIFF -> difference(work, operands);
         };
     }
 
-    /** Returns the common members, up to a number of them. */
-    static List<Element> intersection(List<Operand> operands, Aggregate aggregate, long limit) {
+    /** Counts the common members, up to a number of them. */
+    static int countCommon(Work work, List<Operand> operands, long limit) {
+        return intersect(work, operands, Aggregate.MIN, limit, member -> {});
+    }
+
+    /** Counts a member of a new set, or of a sorted one, which has two trees. Only a stored set stays. */
+    static void countCopy(Work work, Element member, boolean sorted, boolean stored) {
+        final int trees = sorted ? 2 : 1;
+        work.read(member.name().length);
+        work.step((long) trees * Work.LOOKUP_STEPS);
+        final long bytes = (long) trees * Work.NODE_BYTES;
+        work.hold(PLACE_BYTES + (stored ? 0 : bytes));
+        work.keep(stored ? bytes : 0);
+    }
+
+    private static int intersect(Work work, List<Operand> operands, Aggregate aggregate, long limit,
+                                 Consumer<Element> common) {
         final List<Operand> sorted = smallestFirst(operands);
-        final List<Element> common = new ArrayList<>();
         final Iterator<Element> candidates = sorted.getFirst().set.elements().iterator();
-        while (candidates.hasNext() && common.size() < limit) {
+        int count = 0;
+        while (candidates.hasNext() && count < limit) {
             Element member = weighted(candidates.next(), sorted.getFirst());
+            work.step(1);
             for (int i = 1; i < sorted.size() && member != null; i++) {
+                countLookup(work, member);
                 final Element other = sorted.get(i).set.table().find(member);
                 member = other == null ? null
                     : member.withScore(aggregate.of(member.score(), other.score() * sorted.get(i).weight));
             }
             if (member != null) {
-                common.add(member);
-                requireRoom(common.size());
+                requireRoom(++count);
+                common.accept(member);
             }
         }
-        return common;
+        return count;
     }
 
-    private static List<Element> union(List<Operand> operands, Aggregate aggregate) {
+    private static List<Element> union(Work work, List<Operand> operands, Aggregate aggregate) {
         final Map<Element, Element> all = new TreeMap<>(Element::compareByBucket);
         for (final Operand operand : smallestFirst(operands)) {
             for (final Element member : operand.set.elements()) {
+                countLookup(work, member);
+                final int before = all.size();
                 all.merge(member, weighted(member, operand),
                     (present, next) -> present.withScore(aggregate.of(present.score(), next.score())));
                 requireRoom(all.size());
+                if (all.size() > before) {
+                    work.hold(ENTRY_BYTES + ELEMENT_BYTES
+                        + (operand.set.size() <= FEW_MEMBERS ? ELEMENT_BYTES + member.name().length : 0));
+                }
             }
         }
+        work.hold((long) (PLACE_BYTES - ENTRY_BYTES) * all.size());
         return new ArrayList<>(all.values());
     }
 
-    private static List<Element> difference(List<Operand> operands) {
-        requireRoom(operands.getFirst().set.size());
+    private static List<Element> difference(Work work, List<Operand> operands) {
+        final int first = operands.getFirst().set.size();
+        requireRoom(first);
+        work.step((long) Work.LOOKUP_STEPS * first);
+        work.hold((long) ENTRY_BYTES * first);
         final Set<Element> rest = new TreeSet<>(Element::compareByBucket);
         operands.getFirst().set.elements().forEach(rest::add);
         for (final Operand operand : operands.subList(1, operands.size())) {
             if (operand.set.size() < rest.size()) {
-                operand.set.elements().forEach(rest::remove);
+                for (final Element member : operand.set.elements()) {
+                    countLookup(work, member);
+                    rest.remove(member);
+                }
             } else {
+                rest.forEach(member -> countLookup(work, member));
                 rest.removeIf(member -> operand.set.table().find(member) != null);
             }
         }
+        work.hold((long) PLACE_BYTES * rest.size() - (long) ENTRY_BYTES * first);
         return new ArrayList<>(rest);
+    }
+
+    private static void countLookup(Work work, Element member) {
+        work.read(member.name().length);
+        work.step(Work.LOOKUP_STEPS - 1);
     }
 
     /** Bounds the memory that the result takes beside the state. */

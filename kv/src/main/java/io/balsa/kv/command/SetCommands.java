@@ -1,8 +1,11 @@
 package io.balsa.kv.command;
 
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.ofKeys;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.LISTS;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.Arrays;
 import java.util.List;
@@ -15,18 +18,19 @@ import io.balsa.kv.data.SetValue;
 /** Executes the commands on sets, beside those of {@link TableCommands} and {@link AlgebraCommands}. */
 final class SetCommands {
     static final List<CommandSpec> ALL = List.of(
-        ofKey("SMEMBERS", 2, (keys, arguments) -> Replies.set(TypedKeys.set(keys, arguments.get(0)).elements())),
-        ofKey("SMISMEMBER", -3, SetCommands::containsEach),
-        ofKey("SADD", -3, SetCommands::add, WRITES, GROWS),
-        ofKey("SPOP", -2, SetCommands::pop, WRITES),
-        CommandSpec.ofKeys("SMOVE", 4, 2, SetCommands::move, WRITES, GROWS));
+        ofKey("SMEMBERS", STORE_TYPES, 2,
+            (keys, arguments) -> Replies.set(keys, TypedKeys.set(keys, arguments.get(0)).elements())).costs(LISTS),
+        ofKey("SMISMEMBER", STORE_TYPES, -3, SetCommands::containsEach),
+        ofKey("SADD", STORE_TYPES, -3, SetCommands::add, WRITES, GROWS),
+        ofKey("SPOP", STORE_TYPES, -2, SetCommands::pop, WRITES),
+        ofKeys("SMOVE", STORE_TYPES, 4, 2, SetCommands::move, WRITES, GROWS));
 
     private SetCommands() {
     }
 
     private static KvReply containsEach(Keyspace keys, List<byte[]> arguments) {
         final SetValue set = TypedKeys.set(keys, arguments.get(0));
-        return Replies.array(Words.afterFirst(arguments), name -> Replies.flag(set.find(name) != null));
+        return Replies.array(keys, Words.afterFirst(arguments), name -> Replies.flag(set.find(name) != null));
     }
 
     private static KvReply add(Keyspace keys, List<byte[]> arguments) {
@@ -44,9 +48,10 @@ final class SetCommands {
         final long count = arguments.size() == 2 ? Words.count(arguments.get(1)) : 1;
         final SetValue set = TypedKeys.set(keys, arguments.get(0));
         // By the digest alone, a client that puts its member back would get the same one for ever.
-        final List<Element> chosen = new Draw(Digest.of(set.digest(), keys.now())).distinct(set.elements(), count);
-        TypedKeys.removeAll(keys, arguments.get(0), set, chosen);
-        return arguments.size() == 2 ? Replies.set(chosen)
+        final List<Element> chosen =
+            new Draw(Digest.of(set.digest(), keys.now())).distinct(keys.work(), set.elements(), count);
+        TypedKeys.removeAll(keys, arguments.get(0), set, chosen, chosen.size());
+        return arguments.size() == 2 ? Replies.set(keys, chosen)
             : Replies.bulk(chosen.isEmpty() ? null : chosen.getFirst().name());
     }
 

@@ -1,9 +1,12 @@
 package io.balsa.kv.command;
 
+import static io.balsa.kv.command.CommandSpec.keyless;
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.ofKeys;
 import static io.balsa.kv.command.CommandSpec.Trait.BLOCKS;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -19,18 +22,20 @@ import io.balsa.kv.data.SortedSetValue;
 /** Executes the commands that add, find and pop members of sorted sets. */
 final class SortedSetCommands {
     static final List<CommandSpec> ALL = List.of(
-        ofKey("ZSCORE", 3, SortedSetCommands::score),
-        ofKey("ZMSCORE", -3, SortedSetCommands::scores),
-        ofKey("ZRANK", -3, (keys, arguments) -> rank(keys, arguments, false)),
-        ofKey("ZREVRANK", -3, (keys, arguments) -> rank(keys, arguments, true)),
-        ofKey("ZADD", -4, (keys, arguments) -> add(keys, arguments, EnumSet.noneOf(Flag.class)), WRITES, GROWS),
-        ofKey("ZINCRBY", 4, (keys, arguments) -> add(keys, arguments, EnumSet.of(Flag.INCR)), WRITES, GROWS),
-        ofKey("ZPOPMIN", -2, (keys, arguments) -> pop(keys, arguments, false), WRITES),
-        ofKey("ZPOPMAX", -2, (keys, arguments) -> pop(keys, arguments, true), WRITES),
-        CommandSpec.keyless("ZMPOP", -4, (keys, arguments) -> popSeveral(keys, arguments, false), WRITES),
-        CommandSpec.keyless("BZMPOP", -5, (keys, arguments) -> popSeveral(keys, arguments, true), WRITES, BLOCKS),
-        CommandSpec.ofKeys("BZPOPMIN", -3, -2, (keys, arguments) -> popAny(keys, arguments, false), WRITES, BLOCKS),
-        CommandSpec.ofKeys("BZPOPMAX", -3, -2, (keys, arguments) -> popAny(keys, arguments, true), WRITES, BLOCKS));
+        ofKey("ZSCORE", STORE_TYPES, 3, SortedSetCommands::score),
+        ofKey("ZMSCORE", STORE_TYPES, -3, SortedSetCommands::scores),
+        ofKey("ZRANK", STORE_TYPES, -3, (keys, arguments) -> rank(keys, arguments, false)),
+        ofKey("ZREVRANK", STORE_TYPES, -3, (keys, arguments) -> rank(keys, arguments, true)),
+        ofKey("ZADD", STORE_TYPES, -4,
+            (keys, arguments) -> add(keys, arguments, EnumSet.noneOf(Flag.class)), WRITES, GROWS),
+        ofKey("ZINCRBY", STORE_TYPES, 4,
+            (keys, arguments) -> add(keys, arguments, EnumSet.of(Flag.INCR)), WRITES, GROWS),
+        ofKey("ZPOPMIN", STORE_TYPES, -2, (keys, arguments) -> pop(keys, arguments, false), WRITES),
+        ofKey("ZPOPMAX", STORE_TYPES, -2, (keys, arguments) -> pop(keys, arguments, true), WRITES),
+        keyless("ZMPOP", STORE_TYPES, -4, (keys, arguments) -> popSeveral(keys, arguments, false), WRITES),
+        keyless("BZMPOP", STORE_TYPES, -5, (keys, arguments) -> popSeveral(keys, arguments, true), WRITES, BLOCKS),
+        ofKeys("BZPOPMIN", STORE_TYPES, -3, -2, (keys, arguments) -> popAny(keys, arguments, false), WRITES, BLOCKS),
+        ofKeys("BZPOPMAX", STORE_TYPES, -3, -2, (keys, arguments) -> popAny(keys, arguments, true), WRITES, BLOCKS));
 
     private enum Flag {
         NX, XX, GT, LT, CH, INCR
@@ -47,7 +52,7 @@ final class SortedSetCommands {
 
     private static KvReply scores(Keyspace keys, List<byte[]> arguments) {
         final SortedSetValue set = TypedKeys.sortedSet(keys, arguments.get(0));
-        return Replies.array(Words.afterFirst(arguments), name -> Replies.score(set.find(name)));
+        return Replies.array(keys, Words.afterFirst(arguments), name -> Replies.score(set.find(name)));
     }
 
     private static KvReply rank(Keyspace keys, List<byte[]> arguments, boolean backwards) {
@@ -60,7 +65,8 @@ final class SortedSetCommands {
         if (member == null) {
             return withScore ? KvReply.Many.ABSENT : KvReply.Bulk.ABSENT;
         }
-        final KvReply rank = new KvReply.Int(backwards ? set.size() - 1 - set.rank(member) : set.rank(member));
+        final int before = SortedSetValue.rank(TypedKeys.ranked(keys, set), member);
+        final KvReply rank = new KvReply.Int(backwards ? set.size() - 1 - before : before);
         return withScore ? KvReply.Many.array(rank, Replies.score(member)) : rank;
     }
 
@@ -126,7 +132,7 @@ final class SortedSetCommands {
     private static KvReply pop(Keyspace keys, List<byte[]> arguments, boolean highest) {
         Words.require(arguments.size() <= 2);
         final boolean counted = arguments.size() == 2;
-        return Replies.pairs(counted ? KvReply.Shape.PAIRS : KvReply.Shape.ARRAY,
+        return Replies.pairs(keys, counted ? KvReply.Shape.PAIRS : KvReply.Shape.ARRAY,
             take(keys, arguments.get(0), highest, counted ? Words.count(arguments.get(1)) : 1).walk(highest));
     }
 
@@ -144,15 +150,15 @@ final class SortedSetCommands {
 
     private static KvReply popSeveral(Keyspace keys, List<byte[]> arguments, boolean blocks) {
         final MultiPop pop = MultiPop.read(arguments, blocks, "MIN", "MAX");
-        return pop.run(key -> take(keys, key, pop.fromLast(), pop.count()),
+        return pop.run(keys, key -> take(keys, key, pop.fromLast(), pop.count()),
             member -> KvReply.Many.array(Replies.bulk(member.name()), Replies.score(member)));
     }
 
     private static Sequence<Element> take(Keyspace keys, byte[] key, boolean highest, long count) {
         final SortedSetValue set = TypedKeys.sortedSet(keys, key);
-        final Sequence<Element> taken = Span.atEnd(highest, count, set.size()).cut(set.ranked());
+        final Sequence<Element> taken = Span.atEnd(highest, count, set.size()).cut(TypedKeys.ranked(keys, set));
         Replies.requireRoom(2L * taken.size());
-        TypedKeys.removeAll(keys, key, set, taken);
+        TypedKeys.removeAll(keys, key, set, taken, taken.size());
         return taken;
     }
 }

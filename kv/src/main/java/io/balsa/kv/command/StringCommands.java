@@ -1,14 +1,19 @@
 package io.balsa.kv.command;
 
 import static io.balsa.kv.command.CommandSpec.ofKey;
+import static io.balsa.kv.command.CommandSpec.ofKeys;
+import static io.balsa.kv.command.CommandSpec.ofPairs;
 import static io.balsa.kv.command.CommandSpec.Trait.AMPLIFIES;
 import static io.balsa.kv.command.CommandSpec.Trait.GROWS;
+import static io.balsa.kv.command.CommandSpec.Trait.SETS_EXPIRY;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.LISTS;
+import static io.balsa.raft.spi.Levels.FIRST;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
@@ -17,24 +22,24 @@ import io.balsa.kv.data.StringValue;
 /** Executes the commands on strings. */
 final class StringCommands {
     static final List<CommandSpec> ALL = List.of(
-        ofKey("GET", 2, StringCommands::get),
-        ofKey("STRLEN", 2, (keys, arguments) -> new KvReply.Int(orEmpty(keys, arguments.get(0)).length)),
-        ofKey("GETRANGE", 4, StringCommands::getRange),
-        ofKey("SUBSTR", 4, StringCommands::getRange),
-        CommandSpec.ofKeys("MGET", -2, -1, StringCommands::getAll),
-        ofKey("SET", -3, StringCommands::set, WRITES, GROWS),
-        ofKey("SETNX", 3, StringCommands::setAllIfAbsent, WRITES, GROWS),
-        ofKey("SETEX", 4, settingFor(ExpiryForm.EX, "setex"), WRITES, GROWS),
-        ofKey("PSETEX", 4, settingFor(ExpiryForm.PX, "psetex"), WRITES, GROWS),
-        ofKey("GETSET", 3, StringCommands::getAndSet, WRITES, GROWS),
-        ofKey("GETDEL", 2, StringCommands::getAndDelete, WRITES),
-        ofKey("GETEX", -2, StringCommands::getAndExpire, WRITES, GROWS),
-        ofKey("APPEND", 3, StringCommands::append, WRITES, GROWS),
-        ofKey("SETRANGE", 4, StringCommands::setRange, WRITES, GROWS, AMPLIFIES),
-        ofKey("CAS", 4, (keys, arguments) -> swap(keys, arguments, arguments.get(1)), WRITES, GROWS),
-        ofKey("CASABSENT", 3, (keys, arguments) -> swap(keys, arguments, null), WRITES, GROWS),
-        new CommandSpec("MSET", -3, 1, -1, 2, Set.of(WRITES, GROWS), StringCommands::setAll),
-        new CommandSpec("MSETNX", -3, 1, -1, 2, Set.of(WRITES, GROWS), StringCommands::setAllIfAbsent));
+        ofKey("GET", FIRST, 2, StringCommands::get),
+        ofKey("STRLEN", FIRST, 2, (keys, arguments) -> new KvReply.Int(orEmpty(keys, arguments.get(0)).length)),
+        ofKey("GETRANGE", STORE_TYPES, 4, StringCommands::getRange).costs(LISTS),
+        ofKey("SUBSTR", STORE_TYPES, 4, StringCommands::getRange).costs(LISTS),
+        ofKeys("MGET", FIRST, -2, -1, StringCommands::getAll),
+        ofKey("SET", FIRST, -3, StringCommands::set, WRITES, GROWS),
+        ofKey("SETNX", STORE_TYPES, 3, StringCommands::setAllIfAbsent, WRITES, GROWS),
+        ofKey("SETEX", STORE_TYPES, 4, settingFor(ExpiryForm.EX, "setex"), WRITES, GROWS),
+        ofKey("PSETEX", STORE_TYPES, 4, settingFor(ExpiryForm.PX, "psetex"), WRITES, GROWS),
+        ofKey("GETSET", STORE_TYPES, 3, StringCommands::getAndSet, WRITES, GROWS),
+        ofKey("GETDEL", STORE_TYPES, 2, StringCommands::getAndDelete, WRITES),
+        ofKey("GETEX", STORE_TYPES, -2, StringCommands::getAndExpire, WRITES, GROWS, SETS_EXPIRY),
+        ofKey("APPEND", FIRST, 3, StringCommands::append, WRITES, GROWS),
+        ofKey("SETRANGE", STORE_TYPES, 4, StringCommands::setRange, WRITES, GROWS, AMPLIFIES),
+        ofKey("CAS", FIRST, 4, (keys, arguments) -> swap(keys, arguments, arguments.get(1)), WRITES, GROWS),
+        ofKey("CASABSENT", FIRST, 3, (keys, arguments) -> swap(keys, arguments, null), WRITES, GROWS),
+        ofPairs("MSET", FIRST, -3, StringCommands::setAll, WRITES, GROWS),
+        ofPairs("MSETNX", STORE_TYPES, -3, StringCommands::setAllIfAbsent, WRITES, GROWS));
 
     private StringCommands() {
     }
@@ -55,6 +60,8 @@ final class StringCommands {
         // Unlike LRANGE, Redis takes a stop before the beginning for the first byte.
         final Span span = start < 0 && start > stop ? Span.EMPTY
             : Span.ofIndexes(start, Math.max(stop, -value.length), value.length);
+        keys.work().read(span.length());
+        keys.work().hold(span.length());
         return Replies.bulk(span.length() == value.length ? value : Arrays.copyOfRange(value, span.from(), span.to()));
     }
 
@@ -159,6 +166,8 @@ final class StringCommands {
             throw new CommandException("the value would be " + Long.toUnsignedString(offset + patch.length)
                 + " bytes long, the limit is " + Limits.VALUE_BYTES);
         }
+        // The old string stays while readers see it, and G1 gives a long one whole regions.
+        keys.work().keep(old.length < Limits.VALUE_BYTES / 2 ? old.length : 2L * old.length);
         final byte[] value = Arrays.copyOf(old, Math.max(old.length, (int) offset + patch.length));
         System.arraycopy(patch, 0, value, (int) offset, patch.length);
         keys.put(key, new StringValue(value));

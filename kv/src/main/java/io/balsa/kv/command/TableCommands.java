@@ -2,6 +2,9 @@ package io.balsa.kv.command;
 
 import static io.balsa.kv.command.CommandSpec.ofKey;
 import static io.balsa.kv.command.CommandSpec.Trait.WRITES;
+import static io.balsa.kv.command.Effort.LISTS;
+import static io.balsa.kv.command.Effort.STEPS;
+import static io.balsa.raft.spi.Levels.STORE_TYPES;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.ArrayList;
@@ -24,20 +27,20 @@ final class TableCommands {
     private static final TableCommands SORTED_SETS = new TableCommands(TypedKeys::sortedSet, "WITHSCORES");
 
     static final List<CommandSpec> ALL = List.of(
-        ofKey("HLEN", 2, HASHES::size),
-        ofKey("SCARD", 2, SETS::size),
-        ofKey("ZCARD", 2, SORTED_SETS::size),
-        ofKey("HEXISTS", 3, HASHES::contains),
-        ofKey("SISMEMBER", 3, SETS::contains),
-        ofKey("HDEL", -3, HASHES::remove, WRITES),
-        ofKey("SREM", -3, SETS::remove, WRITES),
-        ofKey("ZREM", -3, SORTED_SETS::remove, WRITES),
-        ofKey("HRANDFIELD", -2, HASHES::draw),
-        ofKey("SRANDMEMBER", -2, SETS::draw),
-        ofKey("ZRANDMEMBER", -2, SORTED_SETS::draw),
-        ofKey("HSCAN", -3, HASHES::scan),
-        ofKey("SSCAN", -3, SETS::scan),
-        ofKey("ZSCAN", -3, SORTED_SETS::scan));
+        ofKey("HLEN", STORE_TYPES, 2, HASHES::size),
+        ofKey("SCARD", STORE_TYPES, 2, SETS::size),
+        ofKey("ZCARD", STORE_TYPES, 2, SORTED_SETS::size),
+        ofKey("HEXISTS", STORE_TYPES, 3, HASHES::contains),
+        ofKey("SISMEMBER", STORE_TYPES, 3, SETS::contains),
+        ofKey("HDEL", STORE_TYPES, -3, HASHES::remove, WRITES),
+        ofKey("SREM", STORE_TYPES, -3, SETS::remove, WRITES),
+        ofKey("ZREM", STORE_TYPES, -3, SORTED_SETS::remove, WRITES),
+        ofKey("HRANDFIELD", STORE_TYPES, -2, HASHES::draw).costs(LISTS),
+        ofKey("SRANDMEMBER", STORE_TYPES, -2, SETS::draw).costs(LISTS),
+        ofKey("ZRANDMEMBER", STORE_TYPES, -2, SORTED_SETS::draw).costs(LISTS),
+        ofKey("HSCAN", STORE_TYPES, -3, HASHES::scan).costs(STEPS),
+        ofKey("SSCAN", STORE_TYPES, -3, SETS::scan).costs(STEPS),
+        ofKey("ZSCAN", STORE_TYPES, -3, SORTED_SETS::scan).costs(STEPS));
 
     private final BiFunction<Keyspace, byte[], TableValue> lookup;
     /** The option that asks for values or scores; null for sets. */
@@ -78,9 +81,10 @@ final class TableCommands {
         }
         final Sequence<Element> elements = lookup.apply(keys, arguments.get(0)).elements();
         final Draw draw = new Draw(keys.random().nextLong());
-        final List<Element> chosen = count < 0 ? draw.repeating(elements, -count) : draw.distinct(elements, count);
-        return arguments.size() > 1 ? Replies.elements(chosen, inPairs)
-            : Replies.bulk(chosen.isEmpty() ? null : chosen.getFirst().name());
+        final Iterable<Element> chosen =
+            count < 0 ? draw.repeating(keys.work(), elements, -count) : draw.distinct(keys.work(), elements, count);
+        return arguments.size() > 1 ? Replies.elements(keys, chosen, inPairs)
+            : Replies.bulk(elements.size() == 0 ? null : chosen.iterator().next().name());
     }
 
     /**
@@ -94,7 +98,7 @@ final class TableCommands {
             return Replies.scanStep(0, List.of());
         }
         final ScanOptions options = ScanOptions.read(new Words(arguments, 2), value.type());
-        final Glob glob = Glob.bounded(options.pattern());
+        final Glob glob = Glob.bounded(options.pattern(), keys.work());
         final int first = value.elements().countLeading(element -> element.bucket() < cursor);
         final List<byte[]> found = new ArrayList<>();
         long elementsLeft = value.size() <= SMALL ? SMALL : Math.min(options.count(), Limits.RANGE_KEYS);
@@ -106,6 +110,7 @@ final class TableCommands {
             }
             bucket = element.bucket();
             elementsLeft--;
+            keys.work().read(element.name().length);
             bytesLeft -= element.name().length;
             if (glob.matches(element.name())) {
                 found.add(element.name());

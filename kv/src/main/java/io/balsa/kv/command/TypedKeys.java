@@ -1,17 +1,23 @@
 package io.balsa.kv.command;
 
 import io.balsa.kv.data.Element;
+import io.balsa.kv.data.ElementTable;
 import io.balsa.kv.data.HashValue;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.ListValue;
+import io.balsa.kv.data.Sequence;
 import io.balsa.kv.data.SetValue;
 import io.balsa.kv.data.SortedSetValue;
+import io.balsa.kv.data.StreamValue;
 import io.balsa.kv.data.StringValue;
 import io.balsa.kv.data.TableValue;
 import io.balsa.kv.data.Value;
 
-/** Reads and writes keys of an expected type. An absent key and an empty collection are the same. */
+/** Reads and writes keys of an expected type. An absent key reads as an empty collection. */
 final class TypedKeys {
+    /** A run of packed elements, with the nodes above it. */
+    private static final long RUN_BYTES = 640;
+
     private TypedKeys() {
     }
 
@@ -37,12 +43,22 @@ final class TypedKeys {
         return read(keys, key, ListValue.class, ListValue.EMPTY);
     }
 
+    static StreamValue stream(Keyspace keys, byte[] key) {
+        return read(keys, key, StreamValue.class, StreamValue.EMPTY);
+    }
+
     private static <V extends Value> V read(Keyspace keys, byte[] key, Class<V> type, V absent) {
         final Value value = keys.get(key);
         if (value != null && !type.isInstance(value)) {
             throw CommandException.wrongType();
         }
         return value == null ? absent : type.cast(value);
+    }
+
+    /** Returns the members by score, and counts the sorting that a packed set needs for it. */
+    static Sequence<Element> ranked(Keyspace keys, SortedSetValue set) {
+        keys.work().step(set.table().isPacked() ? set.size() : 0);
+        return set.ranked();
     }
 
     /** Stores a collection if it has gained or lost elements. The key keeps its expiry. */
@@ -53,12 +69,25 @@ final class TypedKeys {
         if (after.partCount() == 0) {
             keys.remove(key);
         } else {
+            if (before instanceof TableValue table && table.table().isPacked()) {
+                // Each removal copies a run. The first is covered by what any change counts.
+                final long further = Math.max(0, table.size() - ((TableValue) after).size() - 1);
+                keys.work().keep(Math.min(2L * ElementTable.PACKED_BYTES * after.partCount(), RUN_BYTES * further));
+            }
             keys.put(key, after);
         }
     }
 
-    /** Removes some of a key's elements. */
-    static void removeAll(Keyspace keys, byte[] key, TableValue before, Iterable<Element> present) {
+    /** Removes so many of a key's elements. */
+    static void removeAll(Keyspace keys, byte[] key, TableValue before, Iterable<Element> present, int count) {
+        if (count > 0 && count == before.size()) {
+            keys.remove(key);
+            return;
+        }
+        if (count > 1) { // they lie scattered in the table, and the nodes above each are copied
+            final long depth = Long.SIZE - Long.numberOfLeadingZeros(before.size() / count) + 1L;
+            keys.work().keep(Work.NODE_BYTES * Math.min(before.size(), depth * count));
+        }
         TableValue after = before;
         for (final Element element : present) {
             after = after.without(element);

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /** Holds a field of a hash with its value, a member of a set, or a member of a sorted set with its score. */
 public final class Element {
     /** What a member of a plain set counts in ZUNION and ZINTER. */
-    private static final double PLAIN_SCORE = 1;
+    static final double PLAIN_SCORE = 1;
 
     private final int bucket;
     private final byte[] name;
@@ -71,10 +71,10 @@ public final class Element {
         return Digest.of(Digest.of(name, value), Double.doubleToLongBits(score));
     }
 
-    /** Counts its node in a table too. */
+    /** Returns what it takes outside a run, without its node. */
     long heapBytes() {
         final HeapCost cost = HeapCost.HERE;
-        return cost.sequenceNode() + cost.object(2, Integer.BYTES + Double.BYTES) + cost.array(name.length)
+        return cost.object(2, Integer.BYTES + Double.BYTES) + cost.array(name.length)
             + (value == null ? 0 : cost.array(value.length));
     }
 }

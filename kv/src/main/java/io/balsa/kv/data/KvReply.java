@@ -12,7 +12,7 @@ public sealed interface KvReply {
             case Text text -> 64L + text.text.length();
             case Int number -> 16;
             case Bulk bulk -> bulk.value == null ? 0 : 32L + bulk.value.length;
-            case Values values -> values.values.stream().mapToLong(v -> v == null ? 8 : 24L + v.length).sum();
+            case Values values -> values.values.stream().mapToLong(Values::bytesOf).sum();
             case Real real -> 64L + real.text.length();
             case Many many -> 48 + many.items.stream().mapToLong(item -> 8 + item.keptBytes()).sum();
             case Failure failure -> 64L + failure.message.length();
@@ -52,6 +52,11 @@ public sealed interface KvReply {
 
     /** Several values, null where there is none. */
     record Values(List<byte[]> values) implements KvReply {
+        /** Returns what one value adds to {@link #keptBytes()}. */
+        public static long bytesOf(byte[] value) {
+            return value == null ? 8 : 24L + value.length;
+        }
+
         @Override
         public boolean equals(Object other) {
             return other instanceof Values theirs
@@ -68,7 +73,7 @@ public sealed interface KvReply {
     record Real(String text) implements KvReply {
     }
 
-    /** Holds replies within a reply. In RESP2 every shape is one flat array. */
+    /** Holds replies within a reply. In RESP2 every shape but {@link Shape#KEYED} is one flat array. */
     record Many(Shape shape, List<KvReply> items) implements KvReply {
         public static final Many ABSENT = new Many(Shape.ABSENT, List.of());
 
@@ -85,7 +90,9 @@ public sealed interface KvReply {
         /** Items of which each two make an inner array, as members with their scores. */
         PAIRS(4),
         /** The null array; it has no items. */
-        ABSENT(5);
+        ABSENT(5),
+        /** Keys and values in turn, of which RESP2 makes an inner array for each two. Only streams answer so. */
+        KEYED(6);
 
         private final int id;
 
@@ -96,6 +103,15 @@ public sealed interface KvReply {
         /** Returns the number that stands for it in snapshots and digests. */
         public int id() {
             return id;
+        }
+
+        /** Returns the shape that RESP3 writes as RESP2 writes this one. */
+        public Shape inResp2() {
+            return switch (this) {
+                case ARRAY, SET, MAP, PAIRS -> ARRAY;
+                case KEYED -> PAIRS;
+                case ABSENT -> ABSENT;
+            };
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.kv.data;
 
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
@@ -40,18 +41,29 @@ public final class ListValue implements Value {
      * come and go. A change of length also reads the items up to the nearer end, as the search for such a place does.
      */
     public ListValue spliced(int from, int to, List<byte[]> added) {
+        return spliced(from, to, Packer.ITEMS.sequenceOf(added));
+    }
+
+    /**
+     * Removes the items of one value from one position up to another, which is left out. The new list shares all with
+     * this one but the neighbourhood of each removed item.
+     */
+    public ListValue without(byte[] unwanted, int from, int to) {
+        return spliced(from, to, items.slice(from, to).without(item -> Arrays.equals(item, unwanted), Packer.ITEMS));
+    }
+
+    private ListValue spliced(int from, int to, Sequence<byte[]> added) {
         Objects.checkFromToIndex(from, to, size());
-        final Sequence<byte[]> head = items.slice(0, from);
         final Sequence<byte[]> removed = items.slice(from, to);
-        final Sequence<byte[]> tail = items.slice(to, size());
         final int shift = added.size() - removed.size();
         long kept = polynomial - terms(removed, from);
         if (shift != 0) {
-            final long moved = head.size() < tail.size() ? kept - terms(head, 0) : terms(tail, to);
+            final long moved = from < size() - to ? kept - terms(items.slice(0, from), 0)
+                : terms(items.slice(to, size()), to);
             kept += moved * power(shift) - moved;
         }
-        return new ListValue(head.followedBy(Sequence.of(added)).followedBy(tail), kept + terms(added, from),
-            heapBytes + cost(added) - cost(removed));
+        final Sequence<byte[]> after = Packer.ITEMS.spliced(items, from, to, added);
+        return new ListValue(after, kept + terms(added, from), heapBytes + Packer.ITEMS.growth(items, from, to, after));
     }
 
     private static long terms(Iterable<byte[]> items, int firstPosition) {
@@ -72,14 +84,6 @@ public final class ListValue implements Value {
             square *= square;
         }
         return power;
-    }
-
-    private static long cost(Iterable<byte[]> items) {
-        long bytes = 0;
-        for (final byte[] item : items) {
-            bytes += HeapCost.HERE.sequenceNode() + HeapCost.HERE.array(item.length);
-        }
-        return bytes;
     }
 
     @Override

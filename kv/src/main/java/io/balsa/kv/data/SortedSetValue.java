@@ -6,9 +6,10 @@ import java.util.List;
 
 /** Holds members with scores. Its parts are members and scores in turn, a score as a big-endian double. */
 public final class SortedSetValue implements TableValue {
-    public static final SortedSetValue EMPTY = new SortedSetValue(ElementTable.EMPTY, Sequence.empty());
+    public static final SortedSetValue EMPTY = of(List.of());
 
     private final ElementTable table;
+    /** Null while the table is packed: its few members are sorted when they are asked for. */
     private final Sequence<Element> ranked;
 
     private SortedSetValue(ElementTable table, Sequence<Element> ranked) {
@@ -22,11 +23,25 @@ public final class SortedSetValue implements TableValue {
      * @throws IllegalArgumentException when a name occurs twice
      */
     public static SortedSetValue of(Iterable<Element> members) {
-        final List<Element> ranked = new ArrayList<>();
-        members.forEach(ranked::add);
-        final ElementTable table = ElementTable.of(ranked);
-        ranked.sort(Element::compareByScore);
-        return new SortedSetValue(table, Sequence.of(ranked));
+        final List<Element> all = new ArrayList<>();
+        members.forEach(all::add);
+        final ElementTable table = ElementTable.of(all, ElementTable.PACKED_RANKS);
+        return new SortedSetValue(table, table.isPacked() ? null : byScore(all));
+    }
+
+    private static SortedSetValue of(ElementTable table) {
+        return new SortedSetValue(table, table.isPacked() ? null : byScore(table));
+    }
+
+    private static Sequence<Element> byScore(ElementTable table) {
+        final List<Element> members = new ArrayList<>(table.elements().size());
+        table.elements().forEach(members::add);
+        return byScore(members);
+    }
+
+    private static Sequence<Element> byScore(List<Element> members) {
+        members.sort(Element::compareByScore);
+        return Sequence.of(members);
     }
 
     static SortedSetValue ofParts(List<byte[]> parts) {
@@ -49,15 +64,11 @@ public final class SortedSetValue implements TableValue {
 
     /** Returns the members by score, and those of one score by name. */
     public Sequence<Element> ranked() {
-        return ranked;
+        return ranked == null ? byScore(table) : ranked;
     }
 
-    /** Counts the members before this one. */
-    public int rank(Element member) {
-        return rank(ranked, member);
-    }
-
-    private static int rank(Sequence<Element> ranked, Element member) {
+    /** Counts those of the {@link #ranked} members that stand before this one. */
+    public static int rank(Sequence<Element> ranked, Element member) {
         return ranked.countLeading(other -> Element.compareByScore(other, member) < 0);
     }
 
@@ -68,14 +79,19 @@ public final class SortedSetValue implements TableValue {
 
     @Override
     public SortedSetValue with(Element added) {
+        final ElementTable after = table.with(added);
+        if (ranked == null) {
+            return of(after);
+        }
         final Element old = table.find(added);
-        final Sequence<Element> others = old == null ? ranked : ranked.removed(rank(old));
-        return new SortedSetValue(table.with(added), others.inserted(rank(others, added), added));
+        final Sequence<Element> others = old == null ? ranked : ranked.removed(rank(ranked, old));
+        return new SortedSetValue(after, others.inserted(rank(others, added), added));
     }
 
     @Override
     public SortedSetValue without(Element present) {
-        return new SortedSetValue(table.without(present), ranked.removed(rank(present)));
+        final ElementTable after = table.without(present);
+        return after.isPacked() ? of(after) : new SortedSetValue(after, ranked.removed(rank(ranked, present)));
     }
 
     @Override
@@ -85,7 +101,8 @@ public final class SortedSetValue implements TableValue {
 
     @Override
     public long heapBytes() {
-        return HeapCost.HERE.object(2, 0) + table.heapBytes() + size() * HeapCost.HERE.sequenceNode();
+        return HeapCost.HERE.object(2, 0) + table.heapBytes()
+            + (ranked == null ? 0 : size() * HeapCost.HERE.sequenceNode());
     }
 
     @Override

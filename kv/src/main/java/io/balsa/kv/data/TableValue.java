@@ -20,7 +20,7 @@ public sealed interface TableValue extends Value permits HashValue, SetValue, So
     }
 
     default int size() {
-        return elements().size();
+        return table().size();
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.balsa.kv.data;
 import java.util.List;
 
 /** Holds what a key stands for. A value never changes: a command makes a new one that shares most of the old. */
-public sealed interface Value permits StringValue, TableValue, ListValue {
+public sealed interface Value permits StringValue, TableValue, ListValue, StreamValue {
     ValueType type();
 
     /** Returns a digest of the contents, the same on every machine however they came about. O(1) for a collection. */
@@ -34,6 +34,7 @@ public sealed interface Value permits StringValue, TableValue, ListValue {
             case SET -> SetValue.ofParts(parts);
             case ZSET -> SortedSetValue.ofParts(parts);
             case LIST -> ListValue.EMPTY.spliced(0, 0, parts);
+            case STREAM -> StreamValue.ofParts(parts);
         };
     }
 }

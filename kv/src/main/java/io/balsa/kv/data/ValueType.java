@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** Names the types of values. */
 public enum ValueType {
-    STRING(0), HASH(1), SET(2), ZSET(3), LIST(4);
+    STRING(0), HASH(1), SET(2), ZSET(3), LIST(4), STREAM(5);
 
     private final int id;
 

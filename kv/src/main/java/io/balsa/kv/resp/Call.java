@@ -12,22 +12,31 @@ import io.balsa.kv.store.KvView;
 import io.balsa.kv.store.Right;
 import io.balsa.kv.store.Users;
 import io.balsa.kv.store.UsersChange;
+import io.balsa.raft.spi.Levels;
 
 /** What must be asked of the leader: of its log, or of its state machine once that may be read. */
 public sealed interface Call {
-    /** Tells whether only a group at level 2 takes it. */
-    default boolean isOfLevel2() {
-        return switch (this) {
-            case Update update -> update.command.isOfLevel2();
-            case Point point -> point.command.isOfLevel2();
-            case Range range -> range.typed;
-            case Revision revision -> true;
-            default -> false;
-        };
+    /** Returns the first of the {@link Levels} at which a group takes it. */
+    default int level() {
+        return hasNeeds() ? Levels.STORE_TYPES : Levels.FIRST;
+    }
+
+    /** As {@link Command#hasNeeds}: whether the state must know the time. */
+    default boolean hasNeeds() {
+        return false;
     }
 
     /** An operation that goes through the log, under a session. */
     record Update(Command command) implements Call {
+        @Override
+        public int level() {
+            return command.level();
+        }
+
+        @Override
+        public boolean hasNeeds() {
+            return command.hasNeeds();
+        }
     }
 
     /** Opens a session; the answer is its client id. */
@@ -40,6 +49,11 @@ public sealed interface Call {
 
     /** Changes the users; the answer is 1, or 0 where another change came first. */
     record ChangeUsers(UsersChange change) implements Call {
+        @Override
+        public int level() {
+            return Levels.STORE_TYPES;
+        }
+
         public List<byte[]> words() {
             return List.of("BALSA.USERS".getBytes(StandardCharsets.US_ASCII), change.bytes());
         }
@@ -60,6 +74,16 @@ public sealed interface Call {
 
     /** A read of named keys. It can go through the log as well. */
     record Point(Command command) implements Look {
+        @Override
+        public int level() {
+            return command.level();
+        }
+
+        @Override
+        public boolean hasNeeds() {
+            return command.hasNeeds();
+        }
+
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {
             return view.read(command);
@@ -82,6 +106,11 @@ public sealed interface Call {
     record Range(byte[] prefix, byte[] after, int limit, boolean typed) implements Look {
         public Range(byte[] prefix, byte[] after, int limit) {
             this(prefix, after, limit, false);
+        }
+
+        @Override
+        public boolean hasNeeds() {
+            return typed;
         }
 
         @Override
@@ -126,6 +155,11 @@ public sealed interface Call {
 
     /** The revision of the last change of any key. */
     record Revision() implements Look {
+        @Override
+        public boolean hasNeeds() {
+            return true;
+        }
+
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {
             return new KvReply.Int(view.revision());

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -131,8 +133,11 @@ public record Connector(Optional<TlsContext> tls, Login login) {
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            return new DeniedException("its certificate is not trusted (" + root.getMessage()
-                + "); check the authority (--tls-ca) and the names in the certificate", false, e);
+            return new DeniedException("its certificate is not trusted (" + root.getMessage() + "); " + switch (root) {
+                case CertificateExpiredException late -> "it has expired: renew it";
+                case CertificateNotYetValidException early -> "it is not valid yet: wait, or correct this host's clock";
+                default -> "check the authority (--tls-ca) and the names in the certificate";
+            }, false, e);
         }
         return String.valueOf(e.getMessage()).contains("Received fatal alert")
             ? new DeniedException("it refused the TLS handshake (" + e.getMessage()

@@ -3,6 +3,7 @@ package io.balsa.kv.resp;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Asks the node that the client is connected to, after all requests before it are answered. Names and patterns hold one
@@ -43,10 +44,21 @@ public sealed interface NodeRequest extends Request {
 
         /** Clients know every cluster by this name, the default of Sentinel. */
         public static final String MASTER_NAME = "mymaster";
+        /** The channels of Sentinel that libraries ask for, also in the spellings of node-redis. */
+        private static final Pattern EVENTS = Pattern.compile("switch-master|([-+]|\\[-\\+])"
+            + "(switch-master|[so]down|slave|sentinel|reboot|failover-end|(slave|replica)-reconf-done)");
+
+        public static boolean isEvent(String channel) {
+            return EVENTS.matcher(channel).matches();
+        }
     }
 
     /** {@code SUBSCRIBE} or {@code PSUBSCRIBE}. */
     record Subscribe(boolean patterns, List<String> names) implements NodeRequest {
+        /** Tells whether the client asks for events of Sentinel only, which need neither a leader nor a right. */
+        public boolean isForEvents() {
+            return names.stream().allMatch(Sentinel::isEvent);
+        }
     }
 
     /** {@code UNSUBSCRIBE} or {@code PUNSUBSCRIBE}; without names, from all. */

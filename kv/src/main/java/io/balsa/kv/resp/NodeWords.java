@@ -22,41 +22,30 @@ final class NodeWords {
     private NodeWords() {
     }
 
-    /** Returns the request, or throws {@link IllegalArgumentException} with the error to answer. */
-    static Request parse(String name, List<byte[]> request) {
-        final TextWords words = TextWords.of(name, request);
-        return switch (name) {
-            case "INFO" -> new NodeRequest.Info(words.options());
-            case "ROLE" -> words.none(new NodeRequest.Role());
-            case "COMMAND" -> new Request.Immediate(CommandCatalog.answer(words));
-            case "CONFIG" -> {
-                TextWords.require(words.atLeast(1).option(0).equals("get"),
-                    "CONFIG GET only; a node is configured when it is started");
-                yield new NodeRequest.Config(words.subcommand().words().stream().map(NodeWords::pattern).toList());
-            }
-            case "CLUSTER" -> throw new IllegalArgumentException("This instance has cluster support disabled");
-            case "LATENCY" -> {
-                if (!words.atLeast(1).option(0).equals("latest")) {
-                    throw words.unknownSubcommand("LATEST");
-                }
-                yield new Request.Immediate(KvReply.Many.array()); // exporters ask; as Redis with its monitor off
-            }
-            case "CLIENT" -> client(words);
-            case "SENTINEL" -> sentinel(words);
-            case "WAIT" -> new NodeRequest.Wait(false, 0, words.exactly(2).number(0), timeout(words));
-            case "WAITAOF" -> {
-                final long local = words.exactly(3).number(0);
-                TextWords.require(local == 0 || local == 1, "value is out of range, value must between 0 and 1");
-                yield new NodeRequest.Wait(true, local, words.number(1), timeout(words));
-            }
-            case "SUBSCRIBE" -> new NodeRequest.Subscribe(false, words.atLeast(1).words());
-            case "PSUBSCRIBE" ->
-                new NodeRequest.Subscribe(true, words.atLeast(1).words().stream().map(NodeWords::pattern).toList());
-            case "UNSUBSCRIBE" -> new NodeRequest.Unsubscribe(false, words.words());
-            case "PUNSUBSCRIBE" -> new NodeRequest.Unsubscribe(true, words.words());
-            case "PUBSUB" -> pubSub(words);
-            default -> throw new IllegalStateException(name + " is not about the node");
-        };
+    static Request config(TextWords words) {
+        TextWords.require(words.option(0).equals("get"), "CONFIG GET only; a node is configured when it is started");
+        return new NodeRequest.Config(patterns(words.subcommand()));
+    }
+
+    static Request latency(TextWords words) {
+        if (!words.option(0).equals("latest")) {
+            throw words.unknownSubcommand("LATEST");
+        }
+        return new Request.Immediate(KvReply.Many.array()); // exporters ask; as Redis with its monitor off
+    }
+
+    static Request waitForCopies(TextWords words) {
+        return new NodeRequest.Wait(false, 0, words.number(0), timeout(words));
+    }
+
+    static Request waitForDisks(TextWords words) {
+        final long local = words.number(0);
+        TextWords.require(local == 0 || local == 1, "value is out of range, value must between 0 and 1");
+        return new NodeRequest.Wait(true, local, words.number(1), timeout(words));
+    }
+
+    static List<String> patterns(TextWords words) {
+        return words.words().stream().map(NodeWords::pattern).toList();
     }
 
     private static String pattern(String word) {
@@ -71,7 +60,7 @@ final class NodeWords {
         return milliseconds;
     }
 
-    private static Request client(TextWords words) {
+    static Request client(TextWords words) {
         final TextWords rest = words.subcommand();
         return switch (words.option(0)) {
             case "id" -> rest.none(new Request.OfConnection.Id());
@@ -128,7 +117,7 @@ final class NodeWords {
         return new NodeRequest.Clients(action, filter, includesCaller);
     }
 
-    private static Request sentinel(TextWords words) {
+    static Request sentinel(TextWords words) {
         final TextWords rest = words.subcommand();
         return switch (words.option(0)) {
             case "masters" -> rest.none(Sentinel.MASTERS);
@@ -148,7 +137,7 @@ final class NodeWords {
         return request;
     }
 
-    private static Request pubSub(TextWords words) {
+    static Request pubSub(TextWords words) {
         final TextWords rest = words.subcommand();
         return switch (words.option(0)) {
             case "channels" -> new NodeRequest.PubSub(Question.CHANNELS,

@@ -2,11 +2,8 @@ package io.balsa.kv.resp;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Bounds the memory that all connections of a node together hold in requests read and not yet answered. A caller is
- * refused instead of waiting, so half-read commands cannot block each other.
- */
-public final class ReadBudget {
+/** Lends memory up to a fixed total, to whoever asks first. For any thread. */
+public final class ReadBudget implements Memory {
     /** A shorter command is not counted: the number of connections bounds those. */
     public static final int SMALL_BYTES = 16 << 10;
 
@@ -22,7 +19,8 @@ public final class ReadBudget {
         return total;
     }
 
-    public boolean reserve(int bytes) {
+    @Override
+    public boolean reserve(long bytes) {
         if (left.addAndGet(-bytes) >= 0) {
             return true;
         }
@@ -30,7 +28,8 @@ public final class ReadBudget {
         return false;
     }
 
-    public void release(int bytes) {
+    @Override
+    public void release(long bytes) {
         if (bytes != 0) {
             left.addAndGet(bytes);
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
@@ -22,6 +23,7 @@ import io.netty.util.ReferenceCountUtil;
 final class ReplyReader {
     private static final int READ_BYTES = 16 << 10;
     private static final int MAX_VALUES = 1 << 20;
+    private static final int VALUE_BYTES = 24;
 
     private final RespDecoder decoder = new RespDecoder();
     private final BulkAssembly bulk = new BulkAssembly();
@@ -30,6 +32,10 @@ final class ReplyReader {
     private List<byte[]> values;
     private int valuesMissing;
     private long bytesRead;
+    private LongPredicate memory = bytes -> true;
+    /** Of the reply that is being read. */
+    private long replyBytes;
+    private boolean hasAskedForMuch;
 
     ReplyReader(InputStream in) {
         this.in = in;
@@ -54,6 +60,8 @@ final class ReplyReader {
                     if (values != null) {
                         throw new ProtocolException("an array that holds something else than strings");
                     }
+                    replyBytes = 0;
+                    hasAskedForMuch = false;
                     return reply;
                 }
             }
@@ -66,6 +74,10 @@ final class ReplyReader {
         }
     }
 
+    void takeMemoryFrom(LongPredicate source) {
+        memory = source;
+    }
+
     long bytesRead() {
         return bytesRead;
     }
@@ -74,7 +86,7 @@ final class ReplyReader {
         decoder.close();
     }
 
-    private KvReply take(RedisMessage part) throws ProtocolException {
+    private KvReply take(RedisMessage part) throws IOException {
         return switch (part) {
             case SimpleStringRedisMessage text -> text.content().equals("OK")
                 ? KvReply.Ok.OK : new KvReply.Text(text.content());
@@ -85,6 +97,7 @@ final class ReplyReader {
                 if (header.bulkStringLength() > Limits.REPLY_BYTES) {
                     throw new ProtocolException("a reply of " + header.bulkStringLength() + " bytes");
                 }
+                announce(header.bulkStringLength());
                 bulk.keep(header.bulkStringLength());
                 yield null;
             }
@@ -95,6 +108,20 @@ final class ReplyReader {
             }
             default -> throw new ProtocolException("a reply that is not RESP2");
         };
+    }
+
+    /**
+     * Takes the values that are missing of an array to be as long as the mean of those so far. Only the first large
+     * estimate can wait for memory, so after it only the bytes that have come count.
+     */
+    private void announce(int length) throws IOException {
+        replyBytes += length + VALUE_BYTES;
+        final long all = values == null || hasAskedForMuch ? replyBytes
+            : Math.min(Limits.REPLY_BYTES, replyBytes / (values.size() + 1) * (values.size() + valuesMissing));
+        hasAskedForMuch |= all > ReadBudget.SMALL_BYTES;
+        if (!memory.test(Math.max(all, replyBytes))) {
+            throw new IOException("no memory for a reply of " + all + " bytes");
+        }
     }
 
     private KvReply start(ArrayHeaderRedisMessage header) throws ProtocolException {

@@ -82,7 +82,7 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
 
     /** About the node or the connection. */
     enum Control implements Request {
-        STATUS, NODES, AGE, DIRECT, QUIT
+        STATUS, NODES, AGE, DIRECT, SHARED, QUIT
     }
 
     /** Changes what the next requests on this connection mean, or asks what was said about it before. */

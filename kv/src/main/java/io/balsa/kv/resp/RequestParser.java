@@ -1,159 +1,151 @@
 package io.balsa.kv.resp;
 
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Locale;
+import static io.balsa.kv.resp.NodeWords.patterns;
+import static io.balsa.kv.resp.RequestSpec.MANY;
+import static io.balsa.kv.resp.RequestSpec.fixed;
+import static io.balsa.kv.resp.RequestSpec.ofBytes;
+import static io.balsa.kv.resp.RequestSpec.ofText;
+import static io.balsa.kv.resp.RequestSpec.refused;
+import static io.balsa.kv.resp.RequestSpec.Trait.LISTED;
+import static io.balsa.kv.resp.RequestSpec.Trait.WHILE_SUBSCRIBED;
+import static io.balsa.kv.resp.StoreWords.number;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.balsa.kv.command.CommandException;
-import io.balsa.kv.data.Decimal;
+import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.NodeRequest.Subscribe;
+import io.balsa.kv.resp.NodeRequest.Unsubscribe;
+import io.balsa.kv.resp.Request.Control;
+import io.balsa.kv.resp.Request.Immediate;
+import io.balsa.kv.resp.Request.OfConnection;
+import io.balsa.kv.resp.Request.OfSnapshots;
+import io.balsa.kv.resp.Request.OfTransaction.Step;
+import io.balsa.kv.resp.Request.Plain;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.UsersChange;
 import io.balsa.raft.Reading;
 
-/** The commands a node understands, their arguments and limits. Holds no state. */
+/**
+ * Parses requests by their names. The table here has a row for every name that is more than a command of the
+ * {@link CommandTable}. Holds no state.
+ */
 public final class RequestParser {
-    private static final int LONGEST_NAME = 32;
+    private static final Map<String, RequestSpec> BY_NAME = byName(
+        // the store
+        fixed("MULTI", 0, Step.MULTI, LISTED),
+        fixed("EXEC", 0, Step.EXEC, LISTED),
+        fixed("DISCARD", 0, Step.DISCARD, LISTED),
+        fixed("UNWATCH", 0, Step.UNWATCH, LISTED),
+        ofBytes("WATCH", 1, MANY, StoreWords::watch, LISTED),
+        fixed("DBSIZE", 0, new Plain(new Call.Size())),
+        ofBytes("KEYS", 1, 1, words -> new Request.Keys(words.get(1))),
+        ofBytes("SCAN", 1, MANY, StoreWords::scan),
+        ofBytes("EVAL", 2, MANY, StoreWords::operation, LISTED),
+        ofBytes("EVAL_RO", 2, MANY, StoreWords::operation, LISTED),
+        ofBytes("EVALSHA", 2, MANY, StoreWords::operation, LISTED),
+        ofBytes("EVALSHA_RO", 2, MANY, StoreWords::operation, LISTED),
+        ofBytes("SCRIPT", 1, MANY, StoreWords::operation, LISTED),
+        ofBytes("BALSA.RANGE", 2, 3, words -> StoreWords.range(words, false)),
+        ofBytes("BALSA.TYPEDRANGE", 2, 3, words -> StoreWords.range(words, true)),
+        ofBytes("BALSA.PACKED", 1, MANY, StoreWords::unpacked),
+        fixed("BALSA.OPEN", 0, new Plain(new Call.OpenSession())),
+        ofBytes("BALSA.CLOSE", 1, 1, words -> new Plain(new Call.CloseSession(number("client", words.get(1))))),
+        fixed("BALSA.READINDEX", 0, new Plain(new Call.ReadIndex())),
+        // the connection
+        ofBytes("PING", 0, 1, words -> new Immediate(words.size() == 1 ? new KvReply.Text("PONG")
+            : new KvReply.Bulk(words.get(1))), LISTED),
+        ofBytes("ECHO", 1, 1, words -> new Immediate(new KvReply.Bulk(words.get(1))), LISTED),
+        fixed("QUIT", MANY, Control.QUIT, LISTED, WHILE_SUBSCRIBED),
+        fixed("RESET", 0, new OfConnection.Reset(), LISTED, WHILE_SUBSCRIBED),
+        ofText("SELECT", 1, 1, words -> new OfConnection.Select(words.number(0) == 0), LISTED),
+        ofText("CLIENT", 1, MANY, NodeWords::client, LISTED),
+        fixed("READONLY", 0, new OfConnection.SwitchReads(Reading.ANYWHERE), LISTED),
+        fixed("READWRITE", 0, new OfConnection.SwitchReads(Reading.LEADER), LISTED),
+        ofBytes("BALSA.READS", 0, 1, words -> words.size() == 1 ? new OfConnection.Reads()
+            : new OfConnection.SwitchReads(ReadingWords.parse(words.get(1)))),
+        fixed("BALSA.AGE", 0, Control.AGE),
+        fixed("BALSA.DIRECT", MANY, Control.DIRECT),
+        fixed("BALSA.SHARED", 0, Control.SHARED),
+        // access
+        ofText("AUTH", 1, 2, AccessWords::auth, LISTED),
+        ofText("HELLO", 0, MANY, words -> AccessWords.hello(words.words()), LISTED),
+        ofText("ACL", 1, MANY, AccessWords::acl, LISTED),
+        ofText("BALSA.KEY", 0, 1,
+            words -> words.size() == 0 ? new AccessRequest.Challenge() : new AccessRequest.Proof(words.get(0))),
+        ofText("BALSA.AS", 2, 2, words -> new AccessRequest.ActAs(new Caller(words.number(0), words.number(1)))),
+        ofBytes("BALSA.USERS", 0, 1, words -> new Plain(words.size() == 1 ? new Call.UsersVersion()
+            : new Call.ChangeUsers(UsersChange.of(words.get(1))))),
+        // channels
+        ofText("SUBSCRIBE", 1, MANY, words -> new Subscribe(false, words.words()), LISTED, WHILE_SUBSCRIBED),
+        ofText("PSUBSCRIBE", 1, MANY, words -> new Subscribe(true, patterns(words)), LISTED, WHILE_SUBSCRIBED),
+        ofText("UNSUBSCRIBE", 0, MANY, words -> new Unsubscribe(false, words.words()), LISTED, WHILE_SUBSCRIBED),
+        ofText("PUNSUBSCRIBE", 0, MANY, words -> new Unsubscribe(true, words.words()), LISTED, WHILE_SUBSCRIBED),
+        ofText("PUBSUB", 1, MANY, NodeWords::pubSub, LISTED),
+        // the node and its group
+        ofText("INFO", 0, MANY, words -> new NodeRequest.Info(words.options()), LISTED),
+        fixed("ROLE", 0, new NodeRequest.Role(), LISTED),
+        ofText("COMMAND", 0, MANY, RequestParser::command, LISTED),
+        ofText("CONFIG", 1, MANY, NodeWords::config, LISTED),
+        ofText("LATENCY", 1, MANY, NodeWords::latency, LISTED),
+        ofText("SENTINEL", 1, MANY, NodeWords::sentinel, LISTED),
+        ofText("WAIT", 2, 2, NodeWords::waitForCopies, LISTED),
+        ofText("WAITAOF", 3, 3, NodeWords::waitForDisks, LISTED),
+        refused("CLUSTER", "This instance has cluster support disabled"),
+        fixed("BALSA.NODES", MANY, Control.NODES),
+        fixed("BALSA.STATUS", MANY, Control.STATUS),
+        ofBytes("BALSA.MEMBER", 0, MANY, GroupWords::member),
+        ofBytes("BALSA.LEADER", 0, MANY, GroupWords::leader),
+        // snapshots
+        fixed("SAVE", 0, new OfSnapshots.Save(), LISTED),
+        fixed("BGSAVE", 1, new OfSnapshots.SaveInBackground(), LISTED), // SCHEDULE is how it is done anyway
+        refused("LASTSAVE", "the time of a snapshot is not recorded; BALSA.STATUS has its index"),
+        ofBytes("BALSA.SNAPSHOT", 0, 1,
+            words -> new OfSnapshots.Take(words.size() == 1 ? 0 : number("index", words.get(1)))),
+        ofBytes("BALSA.FETCH", 2, 2,
+            words -> new OfSnapshots.Fetch(number("index", words.get(1)), number("offset", words.get(2)))));
+    private static final CommandCatalog CATALOG = new CommandCatalog(BY_NAME.values());
 
     private RequestParser() {
+    }
+
+    private static Map<String, RequestSpec> byName(RequestSpec... rows) {
+        return Stream.of(rows).collect(Collectors.toMap(RequestSpec::name, spec -> spec));
     }
 
     /** Understands a request, or answers what is wrong with it. */
     public static Request parse(RequestReader.RawRequest raw) {
         if (raw.refusal() != null) {
-            return new Request.Immediate(raw.refusal());
+            return new Immediate(raw.refusal());
         }
         try {
-            return parse(name(raw.words()), raw.words());
-        } catch (Refusal e) {
-            return new Request.Immediate(e.failure);
+            final String name = CommandTable.name(raw.words().getFirst());
+            final RequestSpec spec = BY_NAME.get(name);
+            final Request request = spec == null ? StoreWords.operation(name, raw.words()) : spec.parse(raw.words());
+            return request != null ? request
+                : new Immediate(KvReply.Failure.error(TextWords.unknownCommand(raw.words())));
         } catch (CommandException e) {
-            return new Request.Immediate(e.failure());
+            return new Immediate(e.failure());
         } catch (IllegalArgumentException e) {
-            return new Request.Immediate(KvReply.Failure.error(e.getMessage()));
+            return new Immediate(KvReply.Failure.error(e.getMessage()));
         }
     }
 
-    private static Request parse(String name, List<byte[]> words) throws Refusal {
-        final Request forStore = StoreWords.parse(name, words);
-        if (forStore != null) {
-            return forStore;
-        }
-        return switch (name) {
-            case "PING" -> {
-                atMost(1, name, words);
-                yield immediate(words.size() == 1 ? new KvReply.Text("PONG") : new KvReply.Bulk(words.get(1)));
-            }
-            case "ECHO" -> immediate(new KvReply.Bulk(exactly(1, name, words).get(1)));
-            case "QUIT" -> Request.Control.QUIT;
-            case "SELECT" -> new Request.OfConnection.Select(integer(exactly(1, name, words).get(1)) == 0);
-            case "RESET" -> {
-                exactly(0, name, words);
-                yield new Request.OfConnection.Reset();
-            }
-            case "AUTH", "HELLO", "ACL", "BALSA.KEY", "BALSA.AS", "BALSA.USERS" -> AccessWords.parse(name, words);
-            case "INFO", "ROLE", "COMMAND", "CONFIG", "CLUSTER", "CLIENT", "SENTINEL", "WAIT", "WAITAOF", "SUBSCRIBE",
-                "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "PUBSUB", "LATENCY" -> NodeWords.parse(name, words);
-            case "BALSA.OPEN" -> {
-                exactly(0, name, words);
-                yield new Request.Plain(new Call.OpenSession());
-            }
-            case "BALSA.CLOSE" ->
-                new Request.Plain(new Call.CloseSession(number("client", exactly(1, name, words).get(1))));
-            case "BALSA.READINDEX" -> {
-                exactly(0, name, words);
-                yield new Request.Plain(new Call.ReadIndex());
-            }
-            case "BALSA.SNAPSHOT" -> {
-                atMost(1, name, words);
-                yield new Request.OfSnapshots.Take(words.size() == 1 ? 0 : number("index", words.get(1)));
-            }
-            case "BALSA.FETCH" -> new Request.OfSnapshots.Fetch(number("index", exactly(2, name, words).get(1)),
-                number("offset", words.get(2)));
-            case "SAVE" -> {
-                exactly(0, name, words);
-                yield new Request.OfSnapshots.Save();
-            }
-            case "BGSAVE" -> {
-                atMost(1, name, words); // SCHEDULE is how it is done anyway
-                yield new Request.OfSnapshots.SaveInBackground();
-            }
-            case "LASTSAVE" -> throw new Refusal("the time of a snapshot is not recorded; BALSA.STATUS has its index");
-            case "READONLY", "READWRITE" -> {
-                exactly(0, name, words);
-                yield new Request.OfConnection.SwitchReads(name.equals("READONLY") ? Reading.ANYWHERE : Reading.LEADER);
-            }
-            case "BALSA.READS" -> words.size() == 1 ? new Request.OfConnection.Reads()
-                : new Request.OfConnection.SwitchReads(ReadingWords.parse(exactly(1, name, words).get(1)));
-            case "BALSA.AGE" -> {
-                exactly(0, name, words);
-                yield Request.Control.AGE;
-            }
-            case "BALSA.NODES" -> Request.Control.NODES;
-            case "BALSA.DIRECT" -> Request.Control.DIRECT;
-            case "BALSA.STATUS" -> Request.Control.STATUS;
-            case "BALSA.MEMBER" -> GroupWords.member(words);
-            case "BALSA.LEADER" -> GroupWords.leader(words);
-            default -> throw new Refusal(TextWords.unknownCommand(words));
-        };
+    /** Tells whether the table here has a row for a name in upper case. */
+    public static boolean hasRow(String name) {
+        return BY_NAME.containsKey(name);
     }
 
-    private static long integer(byte[] text) throws Refusal {
-        if (!Decimal.isNumber(text)) {
-            throw new Refusal("value is not an integer or out of range");
-        }
-        return Decimal.parse(text);
+    /** Tells whether a subscriber may send the request of this name in RESP2, and get its usual reply. */
+    public static boolean isForSubscribers(String name) {
+        final RequestSpec spec = BY_NAME.get(name);
+        return spec != null && spec.traits().contains(WHILE_SUBSCRIBED);
     }
 
-    private static long number(String what, byte[] text) throws Refusal {
-        if (!Decimal.isNumber(text)) {
-            throw new Refusal(what + ": not an integer or out of range");
-        }
-        return Decimal.parse(text);
-    }
-
-    private static List<byte[]> exactly(int arguments, String name, List<byte[]> words) throws Refusal {
-        if (words.size() != arguments + 1) {
-            throw arity(name);
-        }
-        return words;
-    }
-
-    private static void atMost(int arguments, String name, List<byte[]> words) throws Refusal {
-        if (words.size() > arguments + 1) {
-            throw arity(name);
-        }
-    }
-
-    private static Refusal arity(String name) {
-        return new Refusal("wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command");
-    }
-
-    private static Request immediate(KvReply reply) {
-        return new Request.Immediate(reply);
-    }
-
-    private static String name(List<byte[]> words) {
-        return ascii(words.get(0));
-    }
-
-    /** Upper case; what is no name at all is cut. */
-    private static String ascii(byte[] word) {
-        return new String(word, 0, Math.min(word.length, LONGEST_NAME), StandardCharsets.US_ASCII)
-            .toUpperCase(Locale.ROOT);
-    }
-
-    /** Ends the parsing of one request with what to answer. */
-    private static final class Refusal extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final transient KvReply.Failure failure;
-
-        Refusal(String message) {
-            this(KvReply.Failure.error(message));
-        }
-
-        Refusal(KvReply.Failure failure) {
-            super(failure.message(), null, false, false);
-            this.failure = failure;
-        }
+    private static Request command(TextWords words) {
+        return new Immediate(CATALOG.answer(words));
     }
 }

@@ -21,7 +21,7 @@ public final class RequestReader {
      * @param words    the command's name and its arguments
      * @param refusal  null, or why this command must not be executed; then {@code words} has at most its name
      * @param bytes    how long it is
-     * @param reserved what it holds of the {@link ReadBudget}
+     * @param reserved what it holds of the reader's {@link Memory}
      */
     public record RawRequest(List<byte[]> words, KvReply.Failure refusal, int bytes, int reserved) {
     }
@@ -29,13 +29,16 @@ public final class RequestReader {
     private static final byte[] DISCARDED = {};
     /** As with Redis: who declares more speaks another protocol. */
     private static final int MAX_WORD_BYTES = 512 << 20;
+    private static final int MAX_WORDS = 16 << 20;
     /** Redis' limits for a client that has yet to authenticate. */
     private static final int STRANGER_WORDS = 10;
+    /** What a word takes on the heap beside what it takes in the log. */
+    private static final int WORD_BYTES = 24;
     private static final int STRANGER_BYTES = ReadBudget.SMALL_BYTES;
     private static final int NONE = -1;
     private static final byte[] WORD_END = {'\r', '\n'};
 
-    private final ReadBudget budget;
+    private final Memory budget;
     private final LineBuffer line = new LineBuffer();
     /** How many bytes of a word, and of the line end after it, are still to come; {@link #NONE} within a line. */
     private int wordLeft = NONE;
@@ -53,7 +56,7 @@ public final class RequestReader {
     private byte[] postponed;
     private int postponedFrom;
 
-    public RequestReader(ReadBudget budget) {
+    public RequestReader(Memory budget) {
         this.budget = budget;
     }
 
@@ -183,9 +186,8 @@ public final class RequestReader {
     }
 
     private void startCommand(long count) throws ProtocolException {
-        if (count > Limits.ARGUMENTS + Limits.ENVELOPE_WORDS) {
-            throw new ProtocolException("Protocol error: an array of " + count + " words, the limit is "
-                + (Limits.ARGUMENTS + Limits.ENVELOPE_WORDS));
+        if (count > MAX_WORDS) {
+            throw new ProtocolException("Protocol error: an array of " + count + " words, the limit is " + MAX_WORDS);
         }
         if (restricted && count > STRANGER_WORDS) {
             throw new ProtocolException("Protocol error: unauthenticated multibulk length");
@@ -214,16 +216,23 @@ public final class RequestReader {
     private void check(long length) {
         if (length > Limits.VALUE_BYTES) {
             refuse(KvReply.Code.TOOLARGE, "an argument of " + length + " bytes, the limit is " + Limits.VALUE_BYTES);
+        } else if (!words.isEmpty() && words.size() + wordsMissing > Limits.ARGUMENTS + Limits.ENVELOPE_WORDS) {
+            refuse(KvReply.Code.TOOLARGE,
+                (words.size() + wordsMissing - 1) + " arguments, the limit is " + Limits.ARGUMENTS);
         } else if (bytes > Limits.COMMAND_BYTES + Limits.ENVELOPE_BYTES) {
             refuse(KvReply.Code.TOOLARGE, Command.tooLong());
-        } else if (bytes > ReadBudget.SMALL_BYTES) {
-            final int more = (int) bytes - reserved;
+        } else if (heapBytes() > ReadBudget.SMALL_BYTES) {
+            final int more = heapBytes() - reserved;
             if (budget.reserve(more)) {
                 reserved += more;
             } else {
                 refuse(KvReply.Code.OVERLOADED, "too many large commands are under way at this node; not executed");
             }
         }
+    }
+
+    private int heapBytes() {
+        return (int) bytes + WORD_BYTES * words.size();
     }
 
     private void endWord(byte[] whole) {

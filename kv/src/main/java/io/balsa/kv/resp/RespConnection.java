@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
@@ -127,6 +128,11 @@ public final class RespConnection implements AutoCloseable {
             }
             awaitsReceipt = false;
         }
+    }
+
+    /** Sets who is asked for the expected bytes of a reply before each string is read; a refusal is an error. */
+    public void takeMemoryFrom(LongPredicate source) {
+        replies.takeMemoryFrom(source);
     }
 
     /** Returns how many bytes have arrived, also of receipts and of a reply that is incomplete. */

@@ -11,6 +11,8 @@ import io.balsa.kv.data.KvReply;
 /** Writes RESP through a buffer of fixed size; a long value goes straight to the stream. Not for several threads. */
 public final class RespWriter {
     private static final int BUFFER_BYTES = 16 << 10;
+    /** The JDK copies what a channel writes to native memory, and keeps that for each thread. */
+    private static final int PIECE_BYTES = 1 << 20;
     private static final byte[] ABSENT = ascii("$-1\r\n");
     private static final byte[] ABSENT_ARRAY = ascii("*-1\r\n");
     private static final byte[] NULL = ascii("_\r\n");
@@ -53,15 +55,16 @@ public final class RespWriter {
     }
 
     private void many(KvReply.Shape shape, List<KvReply> items) throws IOException {
-        switch (resp3 || shape == KvReply.Shape.ABSENT ? shape : KvReply.Shape.ARRAY) {
+        final KvReply.Shape written = resp3 ? shape : shape.inResp2();
+        switch (written) {
             case ARRAY -> array(items.size());
             case SET -> header('~', items.size());
-            case MAP -> header('%', items.size() / 2);
+            case MAP, KEYED -> header('%', items.size() / 2);
             case PAIRS -> array(items.size() / 2);
             case ABSENT -> put(resp3 ? NULL : ABSENT_ARRAY);
         }
         for (int i = 0; i < items.size(); i++) {
-            if (resp3 && shape == KvReply.Shape.PAIRS && i % 2 == 0) {
+            if (written == KvReply.Shape.PAIRS && i % 2 == 0) {
                 array(2);
             }
             reply(items.get(i));
@@ -139,7 +142,9 @@ public final class RespWriter {
             drain();
         }
         if (bytes.length > BUFFER_BYTES) {
-            out.write(bytes);
+            for (int at = 0; at < bytes.length; at += PIECE_BYTES) {
+                out.write(bytes, at, Math.min(PIECE_BYTES, bytes.length - at));
+            }
             return;
         }
         System.arraycopy(bytes, 0, buffer, used, bytes.length);

@@ -17,14 +17,18 @@ public final class SmallFiles {
     private SmallFiles() {
     }
 
-    /** Reads a file of UTF-8 text. */
+    /** Reads a file of UTF-8 text, without the byte order mark that some editors put first. */
     public static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             final byte[] bytes = in.readNBytes(MOST_BYTES);
             if (in.read() >= 0) {
                 throw new IllegalArgumentException(file + " is longer than " + MOST_BYTES + " bytes; check its path");
             }
-            return new String(bytes, UTF_8);
+            final String text = new String(bytes, UTF_8);
+            if (text.startsWith("\uFFFD\uFFFD") && text.indexOf('\0') >= 0) {
+                throw new IllegalArgumentException(file + " is in UTF-16; save it as UTF-8");
+            }
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (IOException e) {
             throw unreadable(file, e);
         }

@@ -47,36 +47,21 @@ public final class StoreWords {
         return spec != null && spec.takes(words.size());
     }
 
-    /** Returns the request, or null if it is about something else. Throws a {@link CommandException} if it is wrong. */
-    static Request parse(String name, List<byte[]> words) {
-        return switch (name) {
-            case "MULTI", "EXEC", "DISCARD", "UNWATCH" -> {
-                require(words.size() == 1, name);
-                yield Request.OfTransaction.Step.valueOf(name);
-            }
-            case "WATCH" -> {
-                require(words.size() > 1, name);
-                yield new Request.OfTransaction.Watch(keys(words, 1));
-            }
-            case "DBSIZE" -> {
-                require(words.size() == 1, name);
-                yield new Request.Plain(new Call.Size());
-            }
-            case "KEYS" -> {
-                require(words.size() == 2, name);
-                yield new Request.Keys(words.get(1));
-            }
-            case "SCAN" -> scan(words);
-            case "BALSA.RANGE", "BALSA.TYPEDRANGE" -> range(name, words);
-            case "BALSA.PACKED" -> {
-                require(isPacked(words), name);
-                yield operation(CommandTable.name(words.get(1)), words.subList(1, words.size()));
-            }
-            default -> operation(name, words);
-        };
+    static Request watch(List<byte[]> words) {
+        return new Request.OfTransaction.Watch(keys(words, 1));
     }
 
-    private static Request operation(String name, List<byte[]> words) {
+    static Request unpacked(List<byte[]> words) {
+        require(isPacked(words), "BALSA.PACKED");
+        return operation(words.subList(1, words.size()));
+    }
+
+    static Request operation(List<byte[]> words) {
+        return operation(CommandTable.name(words.getFirst()), words);
+    }
+
+    /** Returns the request, or null if it is about something else. Throws a {@link CommandException} if it is wrong. */
+    static Request operation(String name, List<byte[]> words) {
         if (name.equals("BALSA.DO")) {
             return inSession(words);
         }
@@ -161,18 +146,16 @@ public final class StoreWords {
             command);
     }
 
-    private static Request range(String name, List<byte[]> words) {
-        require(words.size() == 3 || words.size() == 4, name);
+    static Request range(List<byte[]> words, boolean typed) {
         final long limit = number("limit", words.get(2));
         if (limit < 1 || limit > Limits.RANGE_KEYS) {
             throw new CommandException("limit: 1 to " + Limits.RANGE_KEYS);
         }
         return new Request.Plain(new Call.Range(words.get(1), words.size() == 4 ? words.get(3) : null, (int) limit,
-            !name.equals("BALSA.RANGE")));
+            typed));
     }
 
-    private static Request scan(List<byte[]> words) {
-        require(words.size() > 1, "SCAN");
+    static Request scan(List<byte[]> words) {
         if (!Decimal.isNumber(words.get(1))) {
             throw new CommandException("invalid cursor");
         }
@@ -200,7 +183,7 @@ public final class StoreWords {
         return Decimal.parse(text);
     }
 
-    private static long number(String what, byte[] text) {
+    static long number(String what, byte[] text) {
         if (!Decimal.isNumber(text)) {
             throw new CommandException(what + ": not an integer or out of range");
         }

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
@@ -21,8 +23,9 @@ import javax.net.ssl.TrustManagerFactory;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
- * Sets up TLS from PEM files, which are read for each new connection. While changed files cannot be used, the last
- * good ones stay in force. For any thread that may wait for a disk.
+ * Sets up TLS from PEM files, which are read for each new connection. While changed files cannot be used, or hold
+ * a certificate that is not valid while the former one is, the former ones stay in force.
+ * For any thread that may wait for a disk.
  */
 public final class TlsContext {
     private static final System.Logger LOG = GuardedLogger.of(TlsContext.class);
@@ -38,9 +41,14 @@ public final class TlsContext {
 
     private final Optional<Identity> identity;
     private final Optional<Path> authorities;
+    private final InstantSource clock;
     private volatile Texts seen;
     private volatile SSLContext context;
+    private volatile Optional<CertificateDates> dates;
+    /** Whether the files that were seen last are passed over for their dates, which time may change. */
+    private volatile boolean isDeferred;
     private String loggedFailure = "";
+    private Optional<String> loggedDates = Optional.empty();
 
     /**
      * Reads the files.
@@ -49,10 +57,31 @@ public final class TlsContext {
      * @throws IllegalArgumentException when a file cannot be used
      */
     public TlsContext(Optional<Identity> identity, Optional<Path> authorities) {
+        this(identity, authorities, InstantSource.system());
+    }
+
+    TlsContext(Optional<Identity> identity, Optional<Path> authorities, InstantSource clock) {
+        this.clock = clock;
         this.identity = identity;
         this.authorities = authorities;
         seen = read();
         context = build(seen);
+        dates = datesOf(seen);
+    }
+
+    /** Returns the dates of the own certificate that is in force. Does not wait. */
+    public Optional<CertificateDates> dates() {
+        return dates;
+    }
+
+    /** Takes up changed files, and logs once that the own certificate is not valid or ends soon. */
+    public synchronized void lookAtDates() {
+        reload();
+        final Optional<String> warning = dates.flatMap(own -> own.warning(clock.instant()));
+        if (!warning.equals(loggedDates)) {
+            loggedDates = warning;
+            warning.ifPresent(line -> LOG.log(System.Logger.Level.WARNING, line));
+        }
     }
 
     /** Returns the server's end of a new connection. */
@@ -89,7 +118,7 @@ public final class TlsContext {
 
     private boolean mayHaveChanged() {
         try {
-            return !read().equals(seen);
+            return isDeferred || !read().equals(seen);
         } catch (IllegalArgumentException e) {
             return true;
         }
@@ -99,9 +128,9 @@ public final class TlsContext {
     private synchronized void reload() {
         try {
             final Texts texts = read();
-            if (!texts.equals(seen)) {
+            if (isDeferred || !texts.equals(seen)) {
                 try {
-                    context = build(texts);
+                    takeUp(texts);
                 } finally {
                     seen = texts; // last: a thread that finds it unchanged takes the context at once
                 }
@@ -115,6 +144,24 @@ public final class TlsContext {
                     + "in force: " + loggedFailure);
             }
         }
+    }
+
+    private void takeUp(Texts texts) {
+        isDeferred = false;
+        final Instant now = clock.instant();
+        final Optional<CertificateDates> next = datesOf(texts);
+        final Optional<String> fault = next.flatMap(own -> own.fault(now));
+        if (fault.isPresent() && dates.flatMap(own -> own.fault(now)).isEmpty()) {
+            isDeferred = true;
+            throw new IllegalArgumentException(fault.get());
+        }
+        context = build(texts);
+        dates = next;
+    }
+
+    private Optional<CertificateDates> datesOf(Texts texts) {
+        return identity.map(Identity::certificate)
+            .map(file -> CertificateDates.of(file, Pem.certificates(file, texts.certificate)));
     }
 
     private Texts read() {

@@ -36,12 +36,12 @@ final class ReplyValues {
             case KvReply.Values values -> strings(values.values());
             case KvReply.Real real -> resp3 ? LuaTable.of("double", Numbers.parse(real.text(), budget), budget)
                 : string(real.text().getBytes(UTF_8));
-            case KvReply.Many many -> switch (many.shape()) {
+            case KvReply.Many many -> switch (resp3 ? many.shape() : many.shape().inResp2()) {
                 case ABSENT -> string(null);
                 case ARRAY -> array(many.items());
-                case MAP -> resp3 ? map(many.items()) : array(many.items());
-                case SET -> resp3 ? set(many.items()) : array(many.items());
-                case PAIRS -> resp3 ? pairs(many.items()) : array(many.items());
+                case MAP, KEYED -> map(many.items());
+                case SET -> set(many.items());
+                case PAIRS -> pairs(many.items());
             };
         };
     }

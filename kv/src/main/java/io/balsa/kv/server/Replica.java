@@ -11,6 +11,8 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Completion;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
@@ -36,7 +38,26 @@ public interface Replica {
         return Optional.empty();
     }
 
+    /** Reads a field, so any thread may ask for each request. */
+    Leadership leadership();
+
+    /** Waits for a turn of the node's loop. */
     RaftStatus status();
+
+    /** As {@link RaftNode#metrics}, where the replica keeps them. */
+    default Optional<RaftMetrics> metrics() {
+        return Optional.empty();
+    }
+
+    /** Tells, without waiting, whether the node has stopped by itself. */
+    default boolean hasFailed() {
+        return false;
+    }
+
+    /** As {@link Storage#upgradesByItself}. */
+    default boolean upgradesByItself() {
+        return false;
+    }
 
     CompletableFuture<Long> takeSnapshot();
 
@@ -68,6 +89,7 @@ public interface Replica {
 
     /** Returns the engine itself. */
     static Replica of(RaftNode<KvReply> node, Storage storage, Supplier<SealStatus> seal) {
+        final CompletableFuture<Optional<String>> ended = node.ended();
         return new Replica() {
             @Override
             public SealStatus sealStatus() {
@@ -95,6 +117,21 @@ public interface Replica {
             }
 
             @Override
+            public Leadership leadership() {
+                return node.leadership();
+            }
+
+            @Override
+            public boolean hasFailed() {
+                return ended.getNow(Optional.empty()).isPresent();
+            }
+
+            @Override
+            public Optional<RaftMetrics> metrics() {
+                return Optional.of(node.metrics());
+            }
+
+            @Override
             public RaftStatus status() {
                 return node.status();
             }
@@ -112,6 +149,11 @@ public interface Replica {
             @Override
             public Optional<String> handOver(OptionalInt to, Duration timeout) {
                 return node.handOver(to, timeout);
+            }
+
+            @Override
+            public boolean upgradesByItself() {
+                return storage.upgradesByItself();
             }
 
             @Override

@@ -9,24 +9,50 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 import io.balsa.kv.resp.HostPort;
-import io.balsa.kv.resp.ReadBudget;
+import io.balsa.kv.resp.TlsContext;
+import io.balsa.kv.server.access.HttpAccess;
+import io.balsa.kv.server.access.NodeAccess;
+import io.balsa.kv.server.access.ReplicatedUsers;
+import io.balsa.kv.server.admin.ClientSnapshots;
+import io.balsa.kv.server.connection.ClientConnection;
+import io.balsa.kv.server.connection.NodeCommands;
+import io.balsa.kv.server.connection.NodeServices;
+import io.balsa.kv.server.connection.OpenConnections;
+import io.balsa.kv.server.connection.ScanCursors;
+import io.balsa.kv.server.connection.Shared;
+import io.balsa.kv.server.connection.StoreMetrics;
+import io.balsa.kv.server.net.ClientBudget;
+import io.balsa.kv.server.net.ClientSocket;
+import io.balsa.kv.server.net.Origin;
+import io.balsa.kv.server.net.RareWarning;
+import io.balsa.kv.server.net.SocketLoop;
+import io.balsa.kv.server.net.WebPages;
+import io.balsa.kv.server.pubsub.Channels;
+import io.balsa.kv.server.pubsub.LeaderWatch;
+import io.balsa.kv.server.route.ClientPaths;
+import io.balsa.kv.server.route.Couriers;
+import io.balsa.kv.server.route.FollowerHeaps;
+import io.balsa.kv.server.route.LeaderPath;
+import io.balsa.kv.server.route.Router;
+import io.balsa.kv.server.route.SessionPool;
+import io.balsa.kv.server.route.SharedReads;
+import io.balsa.kv.server.route.Upstreams;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MetricSink;
-import io.balsa.raft.Outcome;
-import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 
@@ -41,6 +67,7 @@ public final class RespServer implements AutoCloseable {
     private static final long IDLE_LOOK_NS = ClientSnapshots.IDLE_NS / 12;
     private static final long FOLLOWERS_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long FIRST_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long LEADER_AWAITED_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long USERS_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CONFIRMATION_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int LARGEST_BATCH = 1 << 20;
@@ -52,18 +79,22 @@ public final class RespServer implements AutoCloseable {
      *
      * @param requestDeadline how long a request may look for a leader that answers it
      * @param maxConnections  one more takes the place of an idle one, or is answered with an error and closed
-     * @param readBudget      bytes of large commands read and not yet answered, of all connections together, and as
-     *                        many of large answers on their way through this node; twice as many, outside the heap, of
+     * @param readBudget      bytes of large commands and replies that wait, of all connections together, and as
+     *                        many of long answers that couriers bring unexpectedly; twice as many, outside the heap, of
      *                        pipelines whose clients do not read yet; a quarter of messages that wait for subscribers
      */
     public record Settings(Duration requestDeadline, int maxConnections, long readBudget) {
         public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), 1_024, 64 << 20);
     }
 
-    /** What all connections of a node use. */
-    record Shared(Replica replica, KvStateMachine machine, Router router, SessionPool sessions, ScanCursors cursors,
-                  ReadBudget budget, ClientSnapshots snapshots, long requestDeadlineNs, AtomicLong connections,
-                  WebPages webPages, IntSupplier batchBytes, NodeAccess access, NodeServices node) {
+    /** Pairs a socket loop with the reads that its connections share. */
+    private record Loop(SocketLoop sockets, SharedReads reads) {
+        Loop(String name, SharedReads reads, Couriers couriers) {
+            this(new SocketLoop(name, () -> {
+                reads.ask();
+                couriers.dispatch();
+            }), reads);
+        }
     }
 
     private final ServerSocket serverSocket;
@@ -71,9 +102,8 @@ public final class RespServer implements AutoCloseable {
     private final Shared shared;
     private final Upstreams upstreams;
     private final OpenConnections open;
-    private final ReadBudget readAhead;
     private final CompletableFuture<Users> confirmedUsers = new CompletableFuture<>();
-    private final List<SocketLoop> loops;
+    private final List<Loop> loops;
     private final Thread acceptor;
     private final Thread idleLook;
     private final Thread followersLook;
@@ -84,28 +114,35 @@ public final class RespServer implements AutoCloseable {
         this.serverSocket = serverSocket;
         this.settings = settings;
         this.upstreams = new Upstreams(settings.readBudget, protection.connector());
-        this.readAhead = new ReadBudget(2 * settings.readBudget);
         this.open = new OpenConnections(settings.maxConnections);
         final Router router = new Router(replica, machine, upstreams);
         router.usersAreConfirmed(protection.usersIndex() == 0);
         final Channels channels = new Channels(machine::users, settings.readBudget / 4);
         machine.listen(channels);
         final NodeServices node = new NodeServices(advertised, System.nanoTime(), open, new LongAdder(), channels,
-            new LeaderWatch(replica, router, advertised, channels, machine::users, settings.requestDeadline.toNanos()),
-            new Upstreams(settings.readBudget, protection.connector()));
+            new LeaderWatch(replica, advertised, channels, machine::users, settings.requestDeadline.toNanos()),
+            new Upstreams(settings.readBudget, protection.connector()),
+            new ClientPaths(protection.tls(), new LeaderPath(replica, protection.connector()),
+                new FollowerHeaps(replica, router.gate(), protection.connector())));
         this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
-            new ReadBudget(settings.readBudget), new ClientSnapshots(System::nanoTime),
+            budget(settings.readBudget), budget(2 * settings.readBudget), new ClientSnapshots(System::nanoTime),
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
             this::batchBytes, NodeAccess.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
             node);
+        machine.shareHeapWith(shared.budget()::used);
+        router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.loops =
             IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
-                .mapToObj(i -> new SocketLoop("resp-" + i, replica)).toList();
+                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.couriers())).toList();
         this.acceptor = Thread.ofVirtual().name("resp-accept").unstarted(this::accept);
         this.idleLook = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);
         this.followersLook = Thread.ofVirtual().name("resp-followers").unstarted(this::lookAtFollowers);
+    }
+
+    private ClientBudget budget(long bytes) {
+        return new ClientBudget(bytes, settings.requestDeadline.toNanos(), System::nanoTime);
     }
 
     /**
@@ -158,7 +195,7 @@ public final class RespServer implements AutoCloseable {
     public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings,
                                    Protection protection, HostPort advertised) {
         final RespServer server = new RespServer(bound, replica, machine, settings, protection, advertised);
-        server.loops.forEach(SocketLoop::start);
+        server.loops.forEach(loop -> loop.sockets.start());
         server.acceptor.start();
         server.idleLook.start();
         server.followersLook.start();
@@ -174,30 +211,46 @@ public final class RespServer implements AutoCloseable {
     /** Asks early, so that this node can decide alone when it loses its leader later. */
     private void confirmUsers() {
         long pauseNs = USERS_LOOK_NS;
-        while (!closed && !shared.router.usersAreConfirmed()) {
-            final RaftStatus status = shared.replica.status();
-            if (status.appliedIndex() >= shared.access.protection().usersIndex()) {
-                shared.router.usersAreConfirmed(true);
-            } else if (status.leaderId() == Outcome.Rejected.NO_LEADER) {
+        while (!closed && !shared.router().usersAreConfirmed()) {
+            if (shared.replica().status().appliedIndex() >= shared.access().protection().usersIndex()) {
+                shared.router().usersAreConfirmed(true);
+            } else if (!shared.replica().leadership().hasLeader()) {
                 LockSupport.parkNanos(USERS_LOOK_NS);
-            } else if (!shared.access.users().catchUp(System.nanoTime() + CONFIRMATION_NS)) {
+            } else if (!shared.access().users().catchUp(System.nanoTime() + CONFIRMATION_NS)) {
                 LockSupport.parkNanos(pauseNs);
                 pauseNs = Math.min(4 * pauseNs, FOLLOWERS_LOOK_NS);
             }
         }
         if (!closed) {
-            confirmedUsers.complete(shared.machine.users());
+            confirmedUsers.complete(shared.machine().users());
         }
     }
 
     /** Returns the check by which the HTTP port admits this store's users. */
     public Access httpAccess() {
-        return new HttpAccess(shared);
+        return new HttpAccess(shared.access(), shared.machine(), shared.router(), shared.requestDeadlineNs());
     }
 
     /** Returns the source of the store's metrics. */
     public Consumer<MetricSink> metrics() {
         return new StoreMetrics(shared, open);
+    }
+
+    /** Tries the way to the leader from now on, for {@link #unreadiness} and the status. */
+    public void watchWayToLeader(Duration electionTimeout) {
+        final LeaderPath path = shared.node().paths().leader();
+        path.begin(electionTimeout);
+        Thread.ofVirtual().name("resp-leader").start(() -> {
+            while (!closed) {
+                path.look(System.nanoTime());
+                LockSupport.parkNanos(path.awaitsFirstTrial() ? LEADER_AWAITED_NS : FIRST_LOOK_NS);
+            }
+        });
+    }
+
+    /** Says why clients should go to another node although the replica is ready. Does not wait. */
+    public Optional<String> unreadiness() {
+        return shared.node().paths().unreadiness(Instant.now());
     }
 
     public int port() {
@@ -212,25 +265,25 @@ public final class RespServer implements AutoCloseable {
 
     /** From outside their connections: one that neither asks nor reads is held up in what it is being sent. */
     private void closeIdle() {
-        final long loginTimeNs = shared.access.protection().costs().loginTime().toNanos();
+        final long loginTimeNs = shared.access().protection().costs().loginTime().toNanos();
         while (!closed) {
+            shared.access().protection().tls().ifPresent(TlsContext::lookAtDates);
             LockSupport.parkNanos(Math.min(IDLE_LOOK_NS, loginTimeNs / 2));
             open.closeStrangers(System.nanoTime(), loginTimeNs);
-            shared.snapshots.closeIdle();
+            shared.snapshots().closeIdle();
         }
     }
 
     private void lookAtFollowers() {
-        final FollowerHeaps heaps =
-            new FollowerHeaps(shared.replica, shared.router.gate(), shared.access.protection().connector());
         boolean known = false;
         while (!closed) {
             LockSupport.parkNanos(known ? FOLLOWERS_LOOK_NS : FIRST_LOOK_NS);
-            known = !closed && heaps.ask();
+            known = !closed && shared.node().paths().followers().ask();
         }
     }
 
     private void accept() {
+        final RareWarning failures = new RareWarning();
         int next = 0;
         while (!closed) {
             try {
@@ -242,20 +295,25 @@ public final class RespServer implements AutoCloseable {
                     serve(socket.getChannel(), origin, loops.get(next++ % loops.size()));
                 }
             } catch (IOException e) {
-                // Closed, or out of file descriptors: the latter passes when connections end.
+                if (!closed && String.valueOf(e.getMessage()).contains("Too many open files")) {
+                    failures.log(System.nanoTime(), "no client is accepted, since the process is out of file "
+                        + "descriptors; raise its limit (ulimit -n)");
+                }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             }
         }
     }
 
-    private void serve(SocketChannel channel, Origin origin, SocketLoop loop) throws IOException {
-        final ClientSocket socket = new ClientSocket(channel, loop, new ReadAhead(readAhead), shared.requestDeadlineNs);
-        final ClientConnection connection = new ClientConnection(socket, origin, loop, shared, open::ended);
+    private void serve(SocketChannel channel, Origin origin, Loop loop) throws IOException {
+        final ClientSocket socket =
+            new ClientSocket(channel, loop.sockets, shared.pipelines(), shared.requestDeadlineNs());
+        final ClientConnection connection =
+            new ClientConnection(socket, origin, loop.sockets, loop.reads, shared, open::ended);
         open.add(connection, System.nanoTime());
         if (closed) { // close() may have gone through the open ones just before this one was among them
             socket.close();
         }
-        loop.execute(connection::start);
+        loop.sockets.execute(connection::start);
     }
 
     private static void refuse(Socket socket) {
@@ -273,9 +331,9 @@ public final class RespServer implements AutoCloseable {
         LockSupport.unpark(idleLook);
         LockSupport.unpark(followersLook);
         release(serverSocket);
-        loops.forEach(SocketLoop::close);
+        loops.forEach(loop -> loop.sockets.close());
         open.closeAll();
         upstreams.close();
-        shared.node.statusLinks().close();
+        shared.node().statusLinks().close();
     }
 }

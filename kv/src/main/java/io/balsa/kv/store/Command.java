@@ -9,12 +9,13 @@ import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
+import io.balsa.raft.spi.Levels;
 
 /**
  * One operation on the store.
  *
  * @param arguments keys and values as {@link OpCode} says; never changed
- * @param number    what INCRBY adds, or the {@link Needs} of a command of level 2; else 0
+ * @param number    what INCRBY adds, or the {@link Needs} of a command above level 1; see also {@link #allowing}
  */
 public record Command(OpCode op, List<byte[]> arguments, long number) {
     public Command(OpCode op, List<byte[]> arguments) {
@@ -22,7 +23,7 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     }
 
     /**
-     * Makes a command of level 2 from a request, name first.
+     * Makes a command with {@link Needs} from a request, name first.
      *
      * @throws CommandException when the words are no such command
      */
@@ -40,14 +41,48 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         };
     }
 
-    /** Tells whether programs of level 1 would stop at it. */
-    public boolean isOfLevel2() {
+    /** Returns the first of the {@link Levels} that has all its parts. A {@link Trial} checks a script's calls. */
+    public int level() {
+        return switch (op) {
+            case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL -> Levels.FIRST;
+            case CALL -> Needs.level(arguments);
+            case TRANSACTION ->
+                Transaction.of(arguments).commands().stream().mapToInt(Needs::level).max().orElse(Levels.STORE_TYPES);
+            case EFFECTS -> Levels.STORE_TYPES;
+        };
+    }
+
+    /**
+     * Tells whether it carries {@link Needs}, as every command above level 1 does. Such a command runs only on a state
+     * that knows the time, and its reply is passed on as a {@link PackedReply}.
+     */
+    public boolean hasNeeds() {
         return op == OpCode.CALL || op == OpCode.TRANSACTION || op == OpCode.EFFECTS;
     }
 
     /** Tells whether it has one of these {@link Needs}. */
     public boolean needs(long bits) {
-        return isOfLevel2() && (number & bits) != 0;
+        return hasNeeds() && (number & bits) != 0;
+    }
+
+    /**
+     * Returns this command with the mark of {@link Levels#COUNTED_WORK}: it counts its work as it does it, and ends
+     * where it needs more than so many bytes beside the state. The heaps of members differ, so the leader puts the
+     * bound into the entry, as KiB in the upper half of the number. Commands with short replies and little work need
+     * no mark.
+     */
+    public Command allowing(long bytes) {
+        final long kibibytes = Math.clamp(bytes >> 10, 1, Integer.MAX_VALUE);
+        return takesMark() ? new Command(op, arguments, (kibibytes << Integer.SIZE) | (int) number) : this;
+    }
+
+    /** Returns the bytes of {@link #allowing}; 0 for a command without the mark. */
+    long allowance() {
+        return takesMark() ? (number >>> Integer.SIZE) << 10 : 0;
+    }
+
+    private boolean takesMark() {
+        return hasNeeds() || op == OpCode.GET || op == OpCode.MGET || op == OpCode.DEL || op == OpCode.MSET;
     }
 
     /** Tells whether the leader runs it first, and the log gets its {@link Effects}. */

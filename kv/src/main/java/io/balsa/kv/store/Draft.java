@@ -1,16 +1,23 @@
 package io.balsa.kv.store;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.command.Work;
 import io.balsa.kv.data.Digest;
+import io.balsa.kv.data.ElementTable;
 import io.balsa.kv.data.StringValue;
+import io.balsa.kv.data.TableValue;
 import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
+import org.agrona.collections.LongHashSet;
 
 /** Collects the changes of one log entry on top of a view. No reader sees them until the state machine takes them. */
 sealed class Draft implements Keyspace permits TracedDraft {
@@ -38,11 +45,20 @@ sealed class Draft implements Keyspace permits TracedDraft {
     record Mark(KvView view, int events) {
     }
 
+    /** What the first keys of an entry copy is too little to count. */
+    private static final int FREE_KEYS = 16;
+    /** A node of the map of keys, or of the expiries; an event takes as much. */
+    private static final long NODE_BYTES = 40;
+
     private final long revision;
     private final long seed;
     private final List<Event> events = new ArrayList<>(0);
     private KvView view;
     private RandomGenerator random;
+    /** The expiries that {@link #after} gave out; null while they are not noted. */
+    private LongHashSet lifetimes;
+    /** Null until it is set or needed. */
+    private Work work;
     private long elementsSeen;
     private long stringBytes;
 
@@ -66,7 +82,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return events;
     }
 
-    /** Counts the keys that were walked and the elements of the values that were handed out. */
+    /** Counts the keys that were walked and the elements of the values that were handed out, for older entries. */
     final long elementsSeen() {
         return elementsSeen;
     }
@@ -88,10 +104,33 @@ sealed class Draft implements Keyspace permits TracedDraft {
     /** Removes keys that have expired, the earliest first. */
     final void removeExpired(int most) {
         final long written = view.written();
-        for (int i = 0; i < most && !view.expiries().isEmpty() && view.expiries().first().at() <= view.now(); i++) {
-            replace(view.expiries().first().key(), null);
+        for (int i = 0; i < most; i++) {
+            final KvView.Expiry next = view.nextExpiry();
+            if (next == null || !view.moment().isDue(next.at())) {
+                break;
+            }
+            replace(next.key(), null);
         }
         view = view.writtenAt(written);
+    }
+
+    /** Notes from here on which lifetimes commands begin, for {@link #lengthenLifetimes}. */
+    final void noteLifetimes() {
+        lifetimes = new LongHashSet();
+    }
+
+    /** Lets the lifetimes that commands began on this draft begin so much later. */
+    final void lengthenLifetimes(long millis) {
+        final Set<byte[]> lengthened = new TreeSet<>(Arrays::compareUnsigned);
+        for (final Event event : events) {
+            if (event instanceof Replaced replaced) {
+                final Item item = view.map().get(replaced.key());
+                if (item != null && lifetimes.contains(item.expiresAt()) && lengthened.add(replaced.key())) {
+                    view = view.replace(replaced.key(), item,
+                        Item.of(item.value(), revision, Moment.shifted(item.expiresAt(), millis)), revision);
+                }
+            }
+        }
     }
 
     /** Looks a key up. Every question about one key comes through here. */
@@ -103,14 +142,35 @@ sealed class Draft implements Keyspace permits TracedDraft {
         final Item old = view.map().get(key);
         final long bytesBefore = view.heapBytes();
         view = view.replace(key, old, item, revision);
-        events.add(new Replaced(key, change(old, item), Math.max(0, bytesBefore - view.heapBytes())));
+        final Change change = change(old, item);
+        events.add(new Replaced(key, change, Math.max(0, bytesBefore - view.heapBytes())));
+        if (events.size() > FREE_KEYS && (old == null || old.revision() != revision)) {
+            final boolean expires =
+                (old != null && old.expiresAt() != NEVER) || (item != null && item.expiresAt() != NEVER);
+            final int nodes = newNodes(view.map().size()) + (expires ? newNodes(view.expiries().size()) : 0);
+            work().keep(NODE_BYTES * (1 + nodes));
+        }
+        if (change == Change.EDITED && old.revision() != revision) {
+            work().keepEdit(old.value().partCount());
+        }
+        if (change == Change.EDITED && old.value() instanceof TableValue before
+            && item.value() instanceof TableValue after && before.table().isPacked() != after.table().isPacked()) {
+            // It was copied as a whole. Whether a table is packed follows from its contents alone.
+            work().step(after.size());
+            work().keep(after.table().isPacked() ? 2L * ElementTable.PACKED_BYTES * after.partCount() : 0);
+        }
+    }
+
+    /** Returns how many nodes of a tree the latest change copies: the changes before it have copied its top. */
+    private int newNodes(int size) {
+        return Integer.SIZE - Integer.numberOfLeadingZeros(size / events.size());
     }
 
     private Change change(Item old, Item item) {
         if (item == null) {
             return Change.REMOVED;
         }
-        if (old == null || old.expiresAt() <= view.now()) {
+        if (old == null || view.moment().isDue(old.expiresAt())) {
             return Change.CREATED;
         }
         final ValueType type = item.value().type();
@@ -135,7 +195,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
     public final void put(byte[] key, Value value, long expiresAt) {
         Needs.checkKey(key);
         stringBytes += value instanceof StringValue string ? string.bytes().length : 0;
-        if (expiresAt <= view.now()) {
+        if (view.moment().isDue(expiresAt)) {
             remove(key);
         } else {
             replace(key, Item.of(value, revision, expiresAt));
@@ -166,12 +226,13 @@ sealed class Draft implements Keyspace permits TracedDraft {
     public Iterable<byte[]> keysFrom(byte[] first) {
         final KvView walked = view;
         return () -> walked.map().tailMap(first, true).entrySet().stream().peek(pair -> pass(pair.getKey()))
-            .filter(pair -> pair.getValue().expiresAt() > walked.now()).map(Map.Entry::getKey).iterator();
+            .filter(pair -> !walked.moment().isDue(pair.getValue().expiresAt())).map(Map.Entry::getKey).iterator();
     }
 
     /** Notes that a walk has come to a key. */
     void pass(byte[] key) {
         elementsSeen++;
+        work().read(key.length);
     }
 
     @Override
@@ -182,12 +243,26 @@ sealed class Draft implements Keyspace permits TracedDraft {
 
     @Override
     public long now() {
-        return view.now();
+        return view.moment().shownDate();
     }
 
     @Override
     public final long after(long millis) {
-        return Math.addExact(view.now(), millis);
+        final long expiry = view.moment().expiryAfter(millis);
+        if (lifetimes != null) {
+            lifetimes.add(expiry);
+        }
+        return expiry;
+    }
+
+    @Override
+    public final long on(long date) {
+        return view.moment().expiryOn(date);
+    }
+
+    @Override
+    public final long dateOf(long expiry) {
+        return view.moment().dateOf(expiry);
     }
 
     @Override
@@ -196,6 +271,19 @@ sealed class Draft implements Keyspace permits TracedDraft {
             random = new Random(Digest.of(seed, 0)); // the one generator whose algorithm the JDK has fixed
         }
         return random;
+    }
+
+    /** Sets the bounds of the commands that follow. */
+    final void countIn(Work bounded) {
+        work = bounded;
+    }
+
+    @Override
+    public final Work work() {
+        if (work == null) {
+            work = Work.unbounded();
+        }
+        return work;
     }
 
     @Override

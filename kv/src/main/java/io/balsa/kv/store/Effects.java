@@ -7,10 +7,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
+import io.balsa.raft.spi.Levels;
 
 /**
  * Holds what a {@link Trial} has read, written and answered. A member executes the writes if what was read still holds
@@ -19,7 +21,7 @@ import io.balsa.kv.wire.OpCode;
  * <p>The arguments of its command are pieces of one stream, in the words of {@link KvSnapshot}:
  * <pre>
  *   watched  (bytes  revision) ...  read  (bytes  revision) ...  storeRevision  written  time  latest
- *   writes  (words  bytes ...) ...  reply
+ *   writes  (words  bytes ...) ...  reply  [dateAhead  [predicted  (bytes  digest  expiry) ...]]
  * </pre>
  *
  * @param watched       as in a {@link Transaction}
@@ -29,9 +31,13 @@ import io.balsa.kv.wire.OpCode;
  *                      expiry of others, or a script would never get through a store in which keys expire all the time
  * @param time          that the script has read and the writes are executed at, or {@link #ANY}: that of the entry
  * @param latest        the cluster time after which {@code time} is too old, or a listed key has expired
+ * @param dateAhead     the {@link Moment#dateAhead} of the trial; absent while the store has no date
+ * @param predicted     keys that entries under way had changed, and that must hold what the {@link Forecast} showed;
+ *                      none below {@link Levels#PIPELINED_SCRIPTS}
  */
 public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long written, long time,
-                      long latest, List<List<byte[]>> writes, KvReply reply) {
+                      long latest, List<List<byte[]>> writes, KvReply reply, OptionalLong dateAhead,
+                      List<KeyContent> predicted) {
     /** The reply to effects that no longer hold. They have not used their sequence number. */
     public static final KvReply.Failure OUTDATED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "the keys that the script or command reads kept changing; not executed. Send it again");
@@ -39,11 +45,42 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
 
     /** Tells whether the trial would read the same of this view. */
     boolean holdAt(KvView view) {
-        final KvView then = time == ANY ? view : view.at(time); // shows keys that came and expired since
+        if (view.moment().hasDate() && !holdAtDate(view.moment().date())) {
+            return false;
+        }
+        final KvView then = asTried(view); // shows keys that came and expired since
         return (storeRevision == ANY || storeRevision == view.revision()) && view.now() <= latest
             && (written == ANY || written == view.written())
             && read.stream().allMatch(
-                one -> view.revision(one.key()) == one.revision() && then.revision(one.key()) == one.revision());
+                one -> view.revision(one.key()) == one.revision() && then.revision(one.key()) == one.revision())
+            // both views have the same map, so one digest serves
+            && predicted.stream().allMatch(one -> one.isIn(view) && then.item(one.key()) != null);
+    }
+
+    /** The date may leap while the time goes on evenly. */
+    private boolean holdAtDate(long date) {
+        return dateAhead.isPresent() ? date - dateAhead.getAsLong() <= latest : time == ANY;
+    }
+
+    /** Returns the view at the moment at which the writes are executed. */
+    KvView asTried(KvView view) {
+        return time == ANY ? view
+            : view.at(new Moment(time, dateAhead.isPresent() ? time + dateAhead.getAsLong() : 0));
+    }
+
+    /** Executes the writes as the entry at {@code index}. The draft stands at the moment of the trial. */
+    Draft executeOn(KvView view, long index) {
+        final Draft draft = new Draft(asTried(view), index, index);
+        // The trial's time may be older than the request, and the lifetimes that it began must count from this entry.
+        final long lateMs = view.moment().hasDate() ? view.now() - draft.view().now() : 0;
+        if (lateMs > 0) {
+            draft.noteLifetimes();
+        }
+        writes.forEach(new Execution(draft)::call);
+        if (lateMs > 0) {
+            draft.lengthenLifetimes(lateMs);
+        }
+        return draft;
     }
 
     Command command(long rights) {
@@ -75,13 +112,25 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
             }
         }
         out.reply(reply);
+        if (dateAhead.isPresent()) {
+            out.number(dateAhead.getAsLong());
+        }
+        if (!predicted.isEmpty()) {
+            out.number(predicted.size());
+            for (final KeyContent one : predicted) {
+                out.bytes(one.key());
+                out.number(one.digest());
+                out.number(one.expiry());
+            }
+        }
     }
 
     static Effects of(List<byte[]> pieces) throws IOException {
         final SnapshotInput in = new SnapshotInput(
             new SequenceInputStream(Collections.enumeration(pieces.stream().map(ByteArrayInputStream::new).toList())));
-        final Effects effects =
-            new Effects(keys(in), keys(in), in.number(), in.number(), in.number(), in.number(), writes(in), in.reply());
+        final Effects effects = new Effects(keys(in), keys(in), in.number(), in.number(), in.number(), in.number(),
+            writes(in), in.reply(), in.hasMore() ? OptionalLong.of(in.number()) : OptionalLong.empty(),
+            in.hasMore() ? contents(in) : List.of());
         in.requireEnd();
         return effects;
     }
@@ -92,6 +141,14 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
             keys.add(new KeyRevision(in.bytes(), in.number()));
         }
         return keys;
+    }
+
+    private static List<KeyContent> contents(SnapshotInput in) throws IOException {
+        final List<KeyContent> contents = new ArrayList<>();
+        for (int left = in.count("predicted keys", Limits.COMMAND_BYTES); left > 0; left--) {
+            contents.add(new KeyContent(in.bytes(), in.number(), in.number()));
+        }
+        return contents;
     }
 
     private static List<List<byte[]>> writes(SnapshotInput in) throws IOException {

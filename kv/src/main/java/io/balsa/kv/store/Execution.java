@@ -2,14 +2,17 @@ package io.balsa.kv.store;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.Effort;
+import io.balsa.kv.command.Work;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
+import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Executes commands on a draft. A command that fails leaves the draft as it was. */
@@ -19,38 +22,64 @@ sealed class Execution permits Trial {
         + " bytes, " + Limits.REPLY_VALUES + " values or " + Limits.REPLY_DEPTH + " nested arrays; nothing was "
         + "changed. Ask for less at a time");
     /** Every member does the work of an entry, at each replay again. These bounds are part of what an entry means. */
-    private static final long MOST_STEPS = 1 << 24;
     private static final long MOST_STRING_BYTES = 32 << 20;
-    static final KvReply.Failure TOO_COSTLY = KvReply.Failure.error("the commands would search more than " + MOST_STEPS
+    static final KvReply.Failure TOO_COSTLY = KvReply.Failure.error("the commands would search more than " + Work.STEPS
         + " elements or rewrite more than " + MOST_STRING_BYTES + " bytes; nothing was changed. Split them");
 
     private final Draft draft;
-    private long steps;
+    private final UnaryOperator<KvReply> asKept;
+    /** Whether the draft's work bounds the steps; entries from before that estimate them by the sizes of values. */
+    private boolean countsSteps;
+    private long estimatedSteps;
 
     Execution(Draft draft) {
+        this(draft, UnaryOperator.identity());
+    }
+
+    /** Lets {@code asKept} replace the reply of each command of the table by an equal one. */
+    Execution(Draft draft, UnaryOperator<KvReply> asKept) {
         this.draft = draft;
+        this.asKept = asKept;
+    }
+
+    /** Bounds the commands that follow. */
+    final void bound(Work work, boolean stepsToo) {
+        draft.countIn(work);
+        countsSteps = stepsToo;
     }
 
     /** Returns the reply. The watched keys of a transaction are for the caller to check. */
     final KvReply run(Command command) {
+        if (command.allowance() > 0) {
+            // A write by itself goes through one value at most, and must get through the longest.
+            final boolean isOneWrite = command.op() == OpCode.CALL && !command.isRead();
+            bound(Work.ofEntry(isOneWrite ? Long.MAX_VALUE : Work.STEPS, command.allowance()), true);
+        }
+        final Draft.Mark start = draft.mark();
+        try {
+            return dispatch(command, start);
+        } catch (Work.ExceededException e) {
+            return takeBack(start, e.failure());
+        }
+    }
+
+    private KvReply dispatch(Command command, Draft.Mark start) {
         return switch (command.op()) {
             case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, MSET ->
                 execute(CommandTable.find(command.op().name()), command.arguments());
             case INCRBY ->
                 execute(CommandTable.find("INCRBY"), List.of(command.key(), Decimal.format(command.number())));
             case CALL -> {
-                final Draft.Mark start = draft.mark();
                 final KvReply reply = call(command.arguments());
                 yield fits(reply, 0) && reply.keptBytes() <= Limits.REPLY_BYTES ? reply : takeBack(start, TOO_LONG);
             }
-            case TRANSACTION -> callAll(Transaction.of(command.arguments()).commands());
+            case TRANSACTION -> callAll(Transaction.of(command.arguments()).commands(), start);
             case EFFECTS, NULL_VAL -> throw new IllegalArgumentException(command.op() + " is no command of a client");
         };
     }
 
     /** As in Redis, the commands after one that fails are executed too. */
-    private KvReply callAll(List<List<byte[]>> commands) {
-        final Draft.Mark start = draft.mark();
+    private KvReply callAll(List<List<byte[]>> commands, Draft.Mark start) {
         final List<KvReply> replies = new ArrayList<>(commands.size());
         long bytes = 0;
         for (final List<byte[]> words : commands) {
@@ -58,10 +87,12 @@ sealed class Execution permits Trial {
                 return takeBack(start, TOO_COSTLY);
             }
             final KvReply reply = call(words);
-            bytes += Long.BYTES + reply.keptBytes();
+            final long replyBytes = Long.BYTES + reply.keptBytes();
+            bytes += replyBytes;
             if (bytes > Limits.REPLY_BYTES || !fits(reply, 1)) {
                 return takeBack(start, TOO_LONG);
             }
+            draft.work().keep(replyBytes);
             replies.add(reply);
         }
         return new KvReply.Many(KvReply.Shape.ARRAY, replies);
@@ -90,21 +121,26 @@ sealed class Execution permits Trial {
         }
         final long seen = draft.elementsSeen();
         final KvReply reply = execute(spec, words.subList(1, words.size()));
-        final Effort effort = Effort.of(spec);
-        steps += switch (effort) {
+        if (!countsSteps) {
+            estimate(spec.effort(), draft.elementsSeen() - seen, reply);
+        }
+        return asKept.apply(reply);
+    }
+
+    private void estimate(Effort effort, long elements, KvReply reply) {
+        estimatedSteps += switch (effort) {
             case LOOKS_UP, LISTS -> 0;
-            case STEPS -> Math.min(Limits.RANGE_KEYS, draft.elementsSeen() - seen);
-            case SEARCHES -> draft.elementsSeen() - seen;
+            case STEPS -> Math.min(Limits.RANGE_KEYS, elements);
+            case SEARCHES -> elements;
         };
         if (effort != Effort.LOOKS_UP && reply instanceof KvReply.Failure why && why.code() == KvReply.Code.ERR) {
-            steps += Limits.REPLY_VALUES; // it may have built most of a reply that was too long
+            estimatedSteps += Limits.REPLY_VALUES; // it may have built most of a reply that was too long
         }
-        return reply;
     }
 
     /** Tells whether the commands so far have used up what one entry may cost. */
     final boolean isExhausted() {
-        return steps > MOST_STEPS || draft.stringBytes() > MOST_STRING_BYTES;
+        return estimatedSteps > Work.STEPS || draft.stringBytes() > MOST_STRING_BYTES;
     }
 
     private KvReply unmet(byte[] key, byte[] expected) {
@@ -124,6 +160,8 @@ sealed class Execution permits Trial {
         final Draft.Mark start = draft.mark();
         try {
             return spec.body().run(draft, arguments);
+        } catch (Work.ExceededException e) {
+            throw e; // it ends the other commands of the entry too
         } catch (CommandException e) {
             // TOOLARGE would tell the session that its number is still free
             return takeBack(start,
@@ -131,6 +169,8 @@ sealed class Execution permits Trial {
         } catch (RuntimeException e) { // it would stop every member at this entry, after each restart again
             LOG.log(System.Logger.Level.ERROR, spec.name() + " failed unexpectedly and had no effect; report this", e);
             return takeBack(start, KvReply.Failure.error("internal error in " + spec.name() + "; nothing was changed"));
+        } finally {
+            draft.work().endCommand();
         }
     }
 

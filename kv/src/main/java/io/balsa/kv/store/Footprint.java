@@ -1,11 +1,21 @@
 package io.balsa.kv.store;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
+import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.command.Work;
+import io.balsa.kv.data.ElementTable;
 import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
+import io.balsa.kv.data.TableValue;
 import io.balsa.kv.wire.OpCode;
 
 /** Estimates the memory that a command needs, before it is executed. */
@@ -13,28 +23,99 @@ public final class Footprint {
     /** What an argument may take beside its bytes as a key or as an element of a collection, generously. */
     private static final int ELEMENT_BYTES = 256;
     private static final int FLOAT_BYTES = 5 << 10;
+    /** Commands under way may add to a table too. Once they add an eighth, their own estimates cover its unpacking. */
+    private static final int UNSEEN_SHARE = 8;
     /** Up to this size a value stands for the reply about it; the reply about a larger one is measured. */
     private static final int SMALL_BYTES = 16 << 10;
+    /** What a packed element takes more in a reply. */
+    private static final long PART_BYTES = 40;
+    private static final Set<String> DRAWS = Set.of("SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER");
 
     private Footprint() {
     }
 
-    /** Returns about how long the reply to a command that only reads would be. */
-    public static long replyBytes(KvView view, Command command) {
-        long bytes = 0;
-        if (command.op() == OpCode.GET || command.op() == OpCode.MGET) {
-            for (final byte[] key : command.arguments()) {
-                final byte[] value = view.string(key);
-                bytes += value == null ? 0 : value.length;
-            }
-        } else if (command.isOfLevel2() && !command.runsAtLeader()) {
-            for (final byte[] word : command.arguments()) {
-                final Item item = view.item(word);
-                bytes += item == null ? 0 : item.value().heapBytes();
-            }
-            return bytes <= SMALL_BYTES && !command.name().equals("KEYS") ? bytes : view.read(command).keptBytes();
+    /** Tells whether a write answers with values, judged by its words. */
+    public static boolean showsValues(Command write) {
+        if (write.op() != OpCode.CALL) {
+            return write.op() == OpCode.TRANSACTION;
         }
-        return bytes;
+        final List<byte[]> words = write.arguments();
+        final int first = Needs.afterConditions(words);
+        final String name = CommandTable.name(words.get(first));
+        for (int i = first + 3; name.equals("SET") && i < words.size(); i++) {
+            if (CommandTable.name(words.get(i)).equals("GET")) {
+                return true;
+            }
+        }
+        return name.startsWith("GET") || name.contains("POP") || name.endsWith("LMOVE");
+    }
+
+    /** Tells whether the reply to a logged command may be long, and only {@link #tryOut} can find how long. */
+    public static boolean mayAnswerMuch(KvView view, Command command) {
+        if (!command.needs(Needs.EFFORT) || command.runsAtLeader() || !(command.isRead() || showsValues(command))) {
+            return false;
+        }
+        long bytes = 0;
+        for (final byte[] word : command.arguments()) {
+            final Item item = view.item(word);
+            bytes += item == null ? 0 : item.value().heapBytes() + PART_BYTES * item.value().partCount();
+            final String name = word.length == "KEYS".length() ? CommandTable.name(word) : "";
+            bytes += name.equals("KEYS") || name.equals("SCAN") ? view.heapBytes() : 0;
+        }
+        return bytes > SMALL_BYTES || draws(command);
+    }
+
+    /** Returns the reply of a command that runs aside, and asks {@code memory} for what it takes. */
+    public static KvReply tryOut(KvView view, Command command, long allowance, LongPredicate memory) {
+        final Execution execution = new Execution(Draft.aside(view, 0));
+        execution.bound(Work.ofTryOut(allowance, memory), true);
+        return execution.run(command);
+    }
+
+    /**
+     * Tells whether a command needs more than so many bytes beside the state, for a group whose entries cannot bear
+     * that bound yet. A command that names large values, or draws, is tried to find out.
+     */
+    public static boolean exceeds(KvView view, Command command, long allowance) {
+        if (!mayExceed(view, command, allowance)) {
+            return false;
+        }
+        final AtomicLong left = new AtomicLong(allowance);
+        final Draft draft = Draft.aside(view, 0);
+        draft.countIn(Work.ofRead(Long.MAX_VALUE, bytes -> left.addAndGet(-bytes) >= 0));
+        new Execution(draft).run(command);
+        return left.get() < 0;
+    }
+
+    /** Tells whether {@link #exceeds} has to try a command. */
+    public static boolean mayExceed(KvView view, Command command, long allowance) {
+        final boolean mayCopy = command.op() == OpCode.TRANSACTION || command.op() == OpCode.DEL
+            || command.op() == OpCode.MSET || (command.op() == OpCode.CALL && !command.needs(Needs.MEMORY));
+        return mayCopy && (draws(command)
+            || namedBytes(view, command) + (long) ELEMENT_BYTES * command.arguments().size() > allowance);
+    }
+
+    /** Keys that are named again count up to the size of the state. */
+    private static long namedBytes(KvView view, Command command) {
+        long stored = 0;
+        long unpacking = 0;
+        for (final byte[] word : command.arguments()) {
+            final Item item = view.item(word);
+            if (item != null) {
+                stored += item.value().heapBytes();
+                unpacking += unpackedBytes(item) - item.value().heapBytes();
+            }
+        }
+        return Math.min(stored, view.heapBytes()) + unpacking;
+    }
+
+    private static long unpackedBytes(Item item) {
+        return item.value().heapBytes() + PART_BYTES * item.value().partCount();
+    }
+
+    /** A draw may repeat elements, so the size of its value says nothing about its reply. */
+    private static boolean draws(Command command) {
+        return command.arguments().stream().anyMatch(word -> DRAWS.contains(CommandTable.name(word)));
     }
 
     /** Returns at least what {@link #growth} finds in any state, without a look at it. */
@@ -66,11 +147,44 @@ public final class Footprint {
         });
     }
 
+    /**
+     * Returns what packed tables grow by, beside {@link #growth}, if this command makes them too large for that layout.
+     */
+    public static long unpacking(KvView view, Command command) {
+        if (!command.needs(Needs.MEMORY) || renewsLease(view, command)) {
+            return 0;
+        }
+        final List<byte[]> words = command.arguments();
+        final boolean addsLongOnes =
+            words.stream().anyMatch(word -> word.length > ElementTable.PACKED_BYTES || addsFloats(word));
+        final int name = command.op() == OpCode.CALL ? Needs.afterConditions(words) : 0;
+        // A command that adds to a table has that key first or second.
+        final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+        keys.addAll(command.op() == OpCode.CALL ? words.subList(name + 1, Math.min(name + 3, words.size())) : words);
+        long bytes = 0;
+        for (final byte[] key : keys) {
+            if (view.map().get(key) instanceof Item.Full item && item.value() instanceof TableValue value
+                && (addsLongOnes || mayOutgrowPacking(value, words.size()))) {
+                bytes += value.table().unpackingBytes();
+            }
+        }
+        return bytes;
+    }
+
+    private static boolean mayOutgrowPacking(TableValue value, int added) {
+        final int most = value.table().mostPacked();
+        return value.size() + added + most / UNSEEN_SHARE > most;
+    }
+
+    private static boolean addsFloats(byte[] word) {
+        return CommandTable.name(word).endsWith("INCRBYFLOAT");
+    }
+
     /** Only a key's first expiry takes memory, so a full store goes on renewing leases. */
     private static boolean renewsLease(KvView view, Command command) {
         final int at = command.name().equals(Needs.IF) ? Needs.IF_WORDS : 0;
-        final String name = CommandTable.name(command.arguments().get(at));
-        final boolean setsExpiry = name.contains("EXPIRE") || name.equals("GETEX");
+        final CommandSpec spec = CommandTable.find(command.arguments().get(at));
+        final boolean setsExpiry = spec != null && spec.has(CommandSpec.Trait.SETS_EXPIRY);
         final Item item = setsExpiry ? view.item(command.arguments().get(at + 1)) : null;
         return item != null && item.expiresAt() != Keyspace.NEVER;
     }
@@ -78,7 +192,7 @@ public final class Footprint {
     /** A key that expires is counted twice, and the sum of two short floats may have thousands of digits. */
     private static long growthBy(byte[] word) {
         return ELEMENT_BYTES + HeapCost.HERE.array(word.length) + Math.min(word.length, Limits.KEY_BYTES)
-            + (CommandTable.name(word).endsWith("INCRBYFLOAT") ? FLOAT_BYTES : 0);
+            + (addsFloats(word) ? FLOAT_BYTES : 0);
     }
 
     private static long growth(KvView view, byte[] key, int valueLength) {

@@ -13,6 +13,8 @@ import java.lang.management.MemoryType;
 public record HeapShare(long growth, long capacity) {
     /** What a node takes that holds nothing, generously: it is most of a small heap. */
     private static final long EMPTY_NODE_BYTES = 16 << 20;
+    /** Enough to rewrite the longest string. */
+    private static final long LEAST_ALLOWANCE = 3 << 20;
 
     public static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE);
 
@@ -34,6 +36,16 @@ public record HeapShare(long growth, long capacity) {
     static HeapShare of(long heap, long old) {
         return new HeapShare(Math.max(heap / 4, Math.min(heap / 16 * 10, old - 2 * EMPTY_NODE_BYTES)),
             Math.max(heap / 4, Math.min(heap / 16 * 13, old - EMPTY_NODE_BYTES)));
+    }
+
+    /**
+     * Returns the memory that one request may take beside the state. An entry and a read may each take as much at the
+     * same time, and the replies that sessions keep half as much.
+     *
+     * @param room by how many bytes the state may still grow
+     */
+    public static long allowance(long stateBytes, long room) {
+        return Math.max(LEAST_ALLOWANCE, stateBytes / 10 + room / 10 + room / 3);
     }
 
     /**

@@ -33,7 +33,7 @@ public sealed interface Item {
     /** Returns what it takes on the heap with its key, and with its place among the keys that expire. */
     default long heapBytes(byte[] key) {
         final long place = HeapCost.HERE.nodeBytes() + HeapCost.HERE.array(key.length) + Plain.BYTES;
-        return value().heapBytes() + (this instanceof Plain ? 0 : Plain.BYTES)
+        return value().heapBytes() + (this instanceof Plain ? 0 : Full.moreBytes(value()))
             + (expiresAt() == Keyspace.NEVER ? place : 2 * place);
     }
 
@@ -55,5 +55,10 @@ public sealed interface Item {
 
     /** Holds any other value. */
     record Full(Value value, long revision, long expiresAt) implements Item {
+        /** Returns what it takes beyond a plain item; a string leaves its wrapper uncounted. */
+        private static long moreBytes(Value value) {
+            return HeapCost.HERE.object(1, 2 * Long.BYTES) - Plain.BYTES
+                + (value instanceof StringValue ? HeapCost.HERE.object(1, 0) : 0);
+        }
     }
 }

@@ -44,6 +44,7 @@ import io.balsa.raft.spi.StateMachine;
  *
  *   pair:     bytes  type  revision  expiry  parts  bytes ...      expiry 0: none; parts: see Value
  * </pre>
+ * Once it has a date it is format 4, {@code "BKV" 4 date time revision} and so on; see {@link Moment} for expiries.
  *
  * <p>What follows from this is left out: digests and sums are made anew. So are the bounds of {@link Sessions}, which
  * are the same on every node.
@@ -54,6 +55,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     private static final int FORMAT = 1;
     private static final int FORMAT_WITH_USERS = 2;
     private static final int FORMAT_WITH_TIME = 3;
+    private static final int FORMAT_WITH_DATE = 4;
 
     /** A state that was read. */
     record Restored(Sessions sessions, KvView view, Users users, Removals removals) {
@@ -68,7 +70,10 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         final SnapshotOutput out = new SnapshotOutput(stream);
         out.raw(MAGIC);
         if (view.knowsTime()) {
-            out.number(FORMAT_WITH_TIME);
+            out.number(view.moment().hasDate() ? FORMAT_WITH_DATE : FORMAT_WITH_TIME);
+            if (view.moment().hasDate()) {
+                out.number(view.moment().date());
+            }
             out.number(view.now());
             out.number(view.revision());
             out.number(view.written());
@@ -153,10 +158,14 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     private static Head readHead(SnapshotInput in) throws IOException {
         in.requireRaw(MAGIC);
         final long format = in.number();
-        if (format != FORMAT_WITH_TIME) {
+        if (format != FORMAT_WITH_TIME && format != FORMAT_WITH_DATE) {
             return new Head(KvView.EMPTY, new Removals(), readUsers(in, format));
         }
-        final KvView empty = KvView.EMPTY.at(in.number()).cleared(in.number()).writtenAt(in.number());
+        final long date = format == FORMAT_WITH_DATE ? in.number() : 0;
+        if (format == FORMAT_WITH_DATE && date <= 0) {
+            throw in.damaged("its date is " + date);
+        }
+        final KvView empty = KvView.EMPTY.at(new Moment(in.number(), date)).cleared(in.number()).writtenAt(in.number());
         if (empty.now() <= 0) {
             throw in.damaged("its time is " + empty.now());
         }
@@ -166,7 +175,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     private static Users readUsers(SnapshotInput in, long format) throws IOException {
         if (format != FORMAT && format != FORMAT_WITH_USERS) {
             throw new MalformedStateException("the snapshot is in format " + format
-                + ", this version reads formats up to " + FORMAT_WITH_TIME
+                + ", this version reads formats up to " + FORMAT_WITH_DATE
                 + "; upgrade this node");
         }
         return format == FORMAT ? Users.INITIAL : UsersFormat.read(in);

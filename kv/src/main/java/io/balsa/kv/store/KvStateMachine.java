@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import io.balsa.kv.command.CommandException;
 import io.balsa.kv.data.Digest;
@@ -47,10 +48,14 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     private final List<StoreListener> listeners = new CopyOnWriteArrayList<>();
     Sessions sessions;
     private int entryBytes;
+    /** Of the time entry that is being applied; 0 below the level that has dates. */
+    private long toldDate;
+    private volatile boolean timeLags;
     private Removals removals = new Removals();
     private volatile KvView view = KvView.EMPTY;
     private volatile Users users = Users.INITIAL;
     private volatile int sessionCount;
+    private volatile LongSupplier clientBytes = () -> 0;
     /** The engine holds it for as long as it needs it. */
     private volatile WeakReference<SnapshotUnderWay> snapshot = new WeakReference<>(null);
 
@@ -105,9 +110,38 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return reply;
     }
 
+    /** The date waits with a fall until the keys that have expired by it are removed: they must not come back. */
+    @Override
+    public void onDate(long millis) {
+        final KvView keys = view;
+        final Moment moment = keys.moment();
+        final long first = keys.expiries().isEmpty() ? NEVER : keys.expiries().first().at();
+        toldDate = moment.isDated(first) && moment.isDue(first) ? Math.max(moment.date(), millis) : millis;
+    }
+
+    @Override
+    public long date() {
+        return view.moment().shownDate();
+    }
+
+    @Override
+    public boolean countsLifetimes() {
+        return true;
+    }
+
+    @Override
+    public void onLag(boolean lags) {
+        timeLags = lags;
+    }
+
+    /** Tells whether a lifetime that this node proposed now could end early. Any thread. */
+    public boolean timeLags() {
+        return timeLags;
+    }
+
     @Override
     public void onTime(long index, long millis) {
-        final Draft draft = new Draft(view.at(millis), index, index);
+        final Draft draft = new Draft(view.at(new Moment(millis, toldDate)), index, index);
         draft.removeExpired(EXPIRIES_AT_ONCE);
         take(index, draft.view(), draft.events());
         count();
@@ -118,14 +152,20 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return view.now();
     }
 
-    /** Asks for the first time at once: that entry shows every node that the group is at level 2. */
+    /** Asks for the first time at once: commands with {@link Needs} wait for it. */
     @Override
     public long wakeAt() {
         final KvView keys = view;
         if (!keys.knowsTime()) {
             return 1;
         }
-        return keys.expiries().isEmpty() ? NEVER : Math.max(keys.now() + 1, keys.expiries().first().at());
+        final KvView.Expiry next = keys.nextExpiry();
+        return next == null ? NEVER : Math.max(keys.now() + 1, keys.moment().dueAt(next.at()));
+    }
+
+    /** Sets who knows the heap that clients hold, which a snapshot under way must leave to them. Any thread. */
+    public void shareHeapWith(LongSupplier bytes) {
+        clientBytes = bytes;
     }
 
     /** Adds a listener. Any thread. */
@@ -139,14 +179,14 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
 
     /**
      * What this node cannot hold stops it: to refuse the command here would make it differ from the others. Pairs alone
-     * can do that, or reads could stop all nodes: sessions keep replies, a bounded number of bytes, and most of them
-     * are values that the pairs hold as well.
+     * can do that, or reads could stop all nodes: the replies that sessions keep have a bound of their own.
      */
     private void count() {
         final long pairs = view.heapBytes();
         share.require(pairs);
         final SnapshotUnderWay written = snapshot.get();
-        if (written != null && pairs + written.keptBytes() > share.capacity()) {
+        final long kept = keptBytes(written);
+        if (kept > 0 && pairs + kept + sessions.heapBytes() + clientBytes.getAsLong() > share.capacity()) {
             written.giveUp();
         }
         stateBytes.lazySet(pairs + sessions.heapBytes());
@@ -194,7 +234,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         final long pairs = !view.knowsTime() ? view.digest()
             : Digest.of(Digest.of(view.digest(), removals.digest()),
                 Digest.of(view.now(), Digest.of(view.revision(), view.written())));
-        final long data = Digest.of(pairs, sessions);
+        final long dated = view.moment().hasDate() ? Digest.of(pairs, view.moment().date()) : pairs;
+        final long data = Digest.of(dated, sessions);
         final long digest = users.isInitial() ? data : Digest.of(data, users.digest());
         return digest == NO_HASH ? 1 : digest;
     }
@@ -202,8 +243,9 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     /** O(1): the pairs are a persistent map, and the sessions are copied as they change. */
     @Override
     public Optional<View> freeze() {
-        final SnapshotUnderWay written =
-            new SnapshotUnderWay(new KvSnapshot(sessions.freeze(), view, users, new Removals(removals)));
+        final SnapshotUnderWay written = new SnapshotUnderWay(
+            new KvSnapshot(sessions.freeze(), view, users, new Removals(removals)),
+            () -> share.growth() - stateBytes.get());
         snapshot = new WeakReference<>(written);
         return Optional.of(written);
     }
@@ -219,6 +261,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         users = restored.users();
         removals = restored.removals();
         view = restored.view();
+        toldDate = view.moment().date();
         sessionCount = sessions.size();
         count();
         listeners.forEach(StoreListener::restored);
@@ -256,7 +299,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         }
         final KvReply reply = execute(index, command);
         if (!Effects.OUTDATED.equals(reply)) {
-            sessions.executed(reply);
+            sessions.executed(reply, command.allowance());
         }
         return reply;
     }
@@ -275,7 +318,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     private KvReply execute(long index, Command command) {
-        if (command.isOfLevel2() && !view.knowsTime()) {
+        if (command.hasNeeds() && !view.knowsTime()) {
             return BEFORE_TIME;
         }
         try {
@@ -290,7 +333,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
             throw EntryCheck.damaged(index, e);
         }
         final Draft draft = new Draft(view, index, index);
-        final KvReply reply = new Execution(draft).run(command);
+        final KvReply reply =
+            (command.allowance() > 0 ? new Execution(draft) : new Execution(draft, sessions::sharing)).run(command);
         take(index, draft.view(), draft.events());
         return reply;
     }
@@ -302,9 +346,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         if (!effects.holdAt(view)) {
             return Effects.OUTDATED;
         }
-        final Draft draft = new Draft(effects.time() == Effects.ANY ? view : view.at(effects.time()), index, index);
-        effects.writes().forEach(new Execution(draft)::call);
-        take(index, draft.view().at(view.now()), draft.events());
+        final Draft draft = effects.executeOn(view, index);
+        take(index, draft.view().at(view.moment()), draft.events());
         return effects.reply();
     }
 
@@ -321,6 +364,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
                 case Draft.Replaced replaced -> {
                     if (replaced.change() == Draft.Change.CREATED) {
                         listeners.forEach(listener -> listener.created(replaced.key()));
+                    } else if (replaced.change() == Draft.Change.EDITED) {
+                        listeners.forEach(listener -> listener.edited(replaced.key()));
                     } else if (replaced.change() == Draft.Change.REMOVED && after.knowsTime()) {
                         removals.add(replaced.key(), index);
                     }

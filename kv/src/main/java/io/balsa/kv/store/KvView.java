@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.command.Work;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.StringValue;
@@ -19,20 +20,21 @@ import org.pcollections.TreePSet;
  * Holds the keys as they were at one moment; never changes, for any thread. Keys are ordered as unsigned bytes.
  *
  * @param map       also has the keys that have expired and wait to be removed
- * @param expiries  the keys that expire, the earliest first
+ * @param expiries  the keys that expire: those with a date, then those with a lifetime, each the earliest first
  * @param digest    the sum of the items' digests
  * @param heapBytes what the keys take on this JVM's heap
- * @param now       the cluster time; 0 until the store is told one, which is at level 2
+ * @param moment    the cluster time
  * @param revision  of the last change of any key
  * @param written   the revision of the last change by a command, and not by an expiry
  */
-public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long digest, long heapBytes, long now,
-                     long revision, long written) {
+public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long digest, long heapBytes,
+                     Moment moment, long revision, long written) {
     static final KvView EMPTY = new KvView(TreePMap.empty(Arrays::compareUnsigned),
         TreePSet.empty(Comparator.comparingLong(Expiry::at).thenComparing(Expiry::key, Arrays::compareUnsigned)),
-        0, 0, 0, Item.FIRST_REVISION, Item.FIRST_REVISION);
+        0, 0, Moment.NONE, Item.FIRST_REVISION, Item.FIRST_REVISION);
     /** Stands where a state was given up for another that is not whole yet: nothing may be read from it. */
-    static final KvView REPLACED = EMPTY.at(0);
+    static final KvView REPLACED = EMPTY.at(Moment.NONE);
+    private static final Expiry BEFORE_LIFETIMES = new Expiry(0, new byte[0]);
 
     /** Says when a key expires. */
     @SuppressWarnings("ArrayRecordComponent") // compared by the set's comparator
@@ -47,15 +49,27 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
     public record Range(List<byte[]> keys, boolean more) {
     }
 
-    /** Tells whether the store has a time, and with it revisions and the commands of level 2. */
+    /** Tells whether the store has a time, and with it revisions and expiries. */
     public boolean knowsTime() {
-        return now != 0;
+        return now() != 0;
+    }
+
+    /** Returns the time that lifetimes count. */
+    public long now() {
+        return moment.now();
+    }
+
+    /** Returns the expiry that is due first; null if there is none. */
+    Expiry nextExpiry() {
+        final Expiry first = expiries.isEmpty() ? null : expiries.first();
+        final Expiry lifetime = first != null && moment.isDated(first.at) ? expiries.ceiling(BEFORE_LIFETIMES) : null;
+        return lifetime != null && lifetime.at < moment.dueAt(first.at) ? lifetime : first;
     }
 
     /** Returns the item of a key; null when it is absent or has expired. */
     public Item item(byte[] key) {
         final Item item = map.get(key);
-        return item == null || item.expiresAt() <= now ? null : item;
+        return item == null || moment.isDue(item.expiresAt()) ? null : item;
     }
 
     /** Returns the string of a key; null when it holds none. */
@@ -72,10 +86,17 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
 
     /** Answers a command that only reads. */
     public KvReply read(Command command) {
+        return read(command, Work.unbounded());
+    }
+
+    /** Answers a command that only reads, or says that it has passed a bound of {@code work}. */
+    public KvReply read(Command command, Work work) {
         if (!command.isRead()) {
             throw new IllegalArgumentException(command.name() + " does not only read");
         }
-        return new Execution(Draft.aside(this, ThreadLocalRandom.current().nextLong())).run(command);
+        final Draft draft = Draft.aside(this, ThreadLocalRandom.current().nextLong());
+        draft.countIn(work);
+        return new Execution(draft).run(command);
     }
 
     /**
@@ -92,7 +113,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
             if (!startsWith(key, prefix)) {
                 break;
             }
-            if (pair.getValue().expiresAt() <= now) {
+            if (moment.isDue(pair.getValue().expiresAt())) {
                 continue;
             }
             bytes += key.length;
@@ -109,12 +130,12 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
     }
 
     /** Returns the same keys at another time. */
-    KvView at(long millis) {
-        return new KvView(map, expiries, digest, heapBytes, millis, revision, written);
+    KvView at(Moment other) {
+        return new KvView(map, expiries, digest, heapBytes, other, revision, written);
     }
 
     KvView writtenAt(long newWritten) {
-        return new KvView(map, expiries, digest, heapBytes, now, revision, newWritten);
+        return new KvView(map, expiries, digest, heapBytes, moment, revision, newWritten);
     }
 
     /** Returns the view in which a key has {@code item} in place of {@code old}; either may be null. */
@@ -129,7 +150,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return new KvView(item == null ? map.minus(key) : map.plus(key, item), due,
             digest - (old == null ? 0 : old.digest(key)) + (item == null ? 0 : item.digest(key)),
             heapBytes - (old == null ? 0 : old.heapBytes(key)) + (item == null ? 0 : item.heapBytes(key)),
-            now, newRevision, newRevision);
+            moment, newRevision, newRevision);
     }
 
     KvView with(byte[] key, byte[] value) {
@@ -141,7 +162,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
     }
 
     KvView cleared(long newRevision) {
-        return new KvView(EMPTY.map, EMPTY.expiries, 0, 0, now, newRevision, newRevision);
+        return new KvView(EMPTY.map, EMPTY.expiries, 0, 0, moment, newRevision, newRevision);
     }
 
     /** Whether this stands for a state that is not whole yet, and answers nothing. */

@@ -9,10 +9,12 @@ import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandSpec.Trait;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.Effort;
+import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
+import io.balsa.raft.spi.Levels;
 
-/** Finds what a command of level 2 needs to be run. The bits stand in its log entry. */
+/** Finds what a command above level 1 needs to be run. The bits stand in its log entry. */
 public final class Needs {
     public static final long READ_RIGHT = 1;
     public static final long WRITE_RIGHT = 2;
@@ -28,6 +30,8 @@ public final class Needs {
     /** Runs a command only while a key has a revision; both follow this name. */
     static final String IF = "BALSA.IF";
     static final int IF_WORDS = 3;
+    /** Pops of up to so many elements may follow each other in a batch. */
+    private static final int FEW = 64;
     private static final Set<String> OF_SCRIPTS = Set.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT");
 
     private Needs() {
@@ -48,6 +52,17 @@ public final class Needs {
      * @throws CommandException when it is unknown, has too few or too many words, or a key that is too long
      */
     static long of(List<byte[]> words) {
+        final int first = afterConditions(words);
+        return (first == 0 ? 0 : READ_RIGHT) | ofOne(words.subList(first, words.size()));
+    }
+
+    /** Returns the first level at which the log may hold a command as words, which {@link #of} has accepted. */
+    static int level(List<byte[]> words) {
+        final CommandSpec spec = CommandTable.find(words.get(afterConditions(words)));
+        return spec == null ? Levels.STORE_TYPES : Math.max(Levels.STORE_TYPES, spec.level());
+    }
+
+    static int afterConditions(List<byte[]> words) {
         int first = 0;
         while (CommandTable.name(words.get(first)).equals(IF)) {
             first += IF_WORDS;
@@ -55,7 +70,7 @@ public final class Needs {
                 throw arity(IF);
             }
         }
-        return (first == 0 ? 0 : READ_RIGHT) | ofOne(words.subList(first, words.size()));
+        return first;
     }
 
     private static long ofOne(List<byte[]> words) {
@@ -78,7 +93,13 @@ public final class Needs {
         spec.keys(words.subList(1, words.size())).forEach(Needs::checkKey);
         return (spec.has(Trait.WRITES) ? WRITE_RIGHT : READ_RIGHT) | (spec.has(Trait.GROWS) ? MEMORY : 0)
             | (spec.has(Trait.SHOWS_TIME) ? TIME : 0) | (spec.has(Trait.AMPLIFIES) ? TRIAL : 0)
-            | (Effort.of(spec) == Effort.LOOKS_UP ? 0 : EFFORT);
+            | (spec.effort() != Effort.LOOKS_UP || takesMany(spec, words) ? EFFORT : 0);
+    }
+
+    /** A pop that takes a count has it as its last word. */
+    private static boolean takesMany(CommandSpec spec, List<byte[]> words) {
+        return spec.name().contains("POP") && words.size() > 2 && Decimal.isNumber(words.getLast())
+            && Decimal.parse(words.getLast()) > FEW;
     }
 
     /** Refuses a key that is too long, with TOOLARGE. */

@@ -17,7 +17,8 @@ public final class PackedReply {
     public static KvReply pack(KvReply reply) {
         final boolean isRefusal = reply instanceof KvReply.Failure failure && failure.code() != KvReply.Code.ERR
             && failure.code() != KvReply.Code.VERBATIM;
-        return isRefusal ? reply : new KvReply.Bulk(SnapshotOutput.bytesOf(out -> out.reply(reply)));
+        return isRefusal ? reply
+            : new KvReply.Bulk(SnapshotOutput.bytesOf(out -> out.reply(reply), (int) reply.keptBytes()));
     }
 
     public static KvReply unpack(KvReply packed) {

@@ -66,7 +66,7 @@ final class Removals {
             if (item == null) {
                 absent.merge(Digest.of(watch.key()), watch.revision(), Math::min);
                 earliest = Math.min(earliest, watch.revision());
-            } else if (item.revision() > watch.revision() || item.expiresAt() <= view.now()) {
+            } else if (item.revision() > watch.revision() || view.moment().isDue(item.expiresAt())) {
                 return false;
             }
         }

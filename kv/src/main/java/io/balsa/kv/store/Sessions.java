@@ -35,6 +35,12 @@ public final class Sessions {
         public static final Bounds DEFAULT = new Bounds(16_384, 1_024, 1 << 20, 64 << 20);
     }
 
+    /** A session that keeps more loses its replies before the others do. */
+    private static final int LONG_BYTES = 16 << 10;
+    /** The shared strings are collected anew after they have grown by this much, and by this part of all replies. */
+    private static final int STALE_BYTES = 256 << 10;
+    private static final int STALE_PART = 16;
+
     private final Bounds bounds;
     private final Long2ObjectHashMap<Session> byClient = new Long2ObjectHashMap<>();
     /** The same again, for views: it changes only where a session is opened, closed, or copied for a view's sake. */
@@ -46,9 +52,14 @@ public final class Sessions {
     /** Where to look for replies to drop: no older session keeps any. */
     private Session oldestKeeping = ends;
     private long totalReplyBytes;
+    /** How many sessions keep more than {@link #LONG_BYTES}. */
+    private int keepingLong;
     /** The sum of the sessions' digests, and of those of each two neighbours in the ring, which give the order. */
     private long digest;
     private Session executing;
+    /** Null while entries have an allowance, which bounds the kept replies as copies. */
+    private KeptStrings strings;
+    private long collectedBytes;
 
     Sessions(Bounds bounds) {
         this.bounds = bounds;
@@ -148,21 +159,71 @@ public final class Sessions {
             + sequence + " before, its reply is no longer kept; the last is " + session.lastSequence());
     }
 
-    /** Keeps the reply of the command admitted last. */
-    void executed(KvReply reply) {
+    /** Returns an equal reply that shares its short strings with the kept ones, for an entry without an allowance. */
+    KvReply sharing(KvReply reply) {
+        if (strings == null) {
+            strings = new KeptStrings();
+            collectedBytes = 0;
+        }
+        return strings.shared(reply);
+    }
+
+    /** Lets go of the strings of replies that were dropped. */
+    private void collectStrings() {
+        strings = new KeptStrings();
+        for (Session at = oldestKeeping; at != ends; at = at.newer) {
+            for (long sequence = at.firstKept(); sequence <= at.lastSequence(); sequence++) {
+                strings.add(at.reply(sequence));
+            }
+        }
+        collectedBytes = strings.bytes();
+    }
+
+    /**
+     * Keeps the reply of the command admitted last.
+     *
+     * @param allowance of its entry, of which the replies before this one may take half; 0 where the entry has none
+     */
+    void executed(KvReply reply, long allowance) {
+        final long mostBytes =
+            Math.min(allowance == 0 ? Long.MAX_VALUE : allowance / 2 + reply.keptBytes(), bounds.totalReplyBytes);
         count(executing, -1);
         executing.executed(reply, bounds.replies, bounds.replyBytes);
         count(executing, 1);
         if (oldestKeeping == ends) {
             oldestKeeping = executing;
         }
-        while (totalReplyBytes > bounds.totalReplyBytes && oldestKeeping != executing) {
+        if (allowance > 0) {
+            dropLongReplies(mostBytes);
+        }
+        while (totalReplyBytes > mostBytes && oldestKeeping != executing) {
             oldestKeeping = changeable(oldestKeeping);
-            count(oldestKeeping, -1);
-            oldestKeeping.acknowledge(oldestKeeping.lastSequence());
-            count(oldestKeeping, 1);
+            dropReplies(oldestKeeping);
             oldestKeeping = oldestKeeping.newer;
         }
+        if (allowance > 0) {
+            strings = null;
+        } else if (strings != null && strings.bytes() - collectedBytes > STALE_BYTES + heapBytes() / STALE_PART) {
+            collectStrings();
+        }
+    }
+
+    private void dropLongReplies(long mostBytes) {
+        final int own = executing.keptBytes() > LONG_BYTES ? 1 : 0;
+        Session at = oldestKeeping;
+        while (totalReplyBytes > mostBytes && keepingLong > own) {
+            if (at.keptBytes() > LONG_BYTES) {
+                at = changeable(at);
+                dropReplies(at);
+            }
+            at = at.newer;
+        }
+    }
+
+    private void dropReplies(Session session) {
+        count(session, -1);
+        session.acknowledge(session.lastSequence());
+        count(session, 1);
     }
 
     private void add(Session session) {
@@ -205,6 +266,7 @@ public final class Sessions {
     /** Takes what a session adds to the totals out of them, before it changes, or in again. */
     private void count(Session session, int sign) {
         totalReplyBytes += sign * session.keptBytes();
+        keepingLong += session.keptBytes() > LONG_BYTES ? sign : 0;
         digest += sign * session.digest();
     }
 

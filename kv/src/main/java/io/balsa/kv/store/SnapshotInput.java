@@ -16,7 +16,7 @@ import io.balsa.kv.data.Limits;
 /** Reads what {@link SnapshotOutput} wrote, and trusts none of it: a length that cannot be is not allocated. */
 final class SnapshotInput {
     private static final int BUFFER_BYTES = 64 << 10;
-    /** Most changes of users are shorter, and any client may send one to be parsed. */
+    /** The buffer doubles from here: most inputs are the short entries of scripts, and not snapshots. */
     private static final int FIRST_BYTES = 256;
     /** An array is at most this many times as long as what was read so far. */
     private static final int GROWTH = 16;
@@ -41,8 +41,12 @@ final class SnapshotInput {
         }
     }
 
+    boolean hasMore() throws IOException {
+        return next < limit || fill();
+    }
+
     void requireEnd() throws IOException {
-        if (next < limit || fill()) {
+        if (hasMore()) {
             throw damaged("it goes on after its last pair");
         }
     }
@@ -74,9 +78,14 @@ final class SnapshotInput {
 
     /** Reads a count, which is at least 1, and that many strings; tells {@code onGrowth} what they take so far. */
     List<byte[]> parts(LongConsumer onGrowth) throws IOException {
+        return parts(count("parts", Integer.MAX_VALUE), onGrowth);
+    }
+
+    /** Reads so many strings, at least one. */
+    List<byte[]> parts(int count, LongConsumer onGrowth) throws IOException {
         long taken = 0;
         final List<byte[]> parts = new ArrayList<>(1);
-        for (int left = count("parts", Integer.MAX_VALUE); left > 0; left--) {
+        for (int left = count; left > 0; left--) {
             parts.add(bytes());
             taken += HeapCost.HERE.array(parts.getLast().length);
             onGrowth.accept(taken);
@@ -190,8 +199,8 @@ final class SnapshotInput {
     }
 
     private boolean fill() throws IOException {
-        if (before + limit >= FIRST_BYTES && buffer.length == FIRST_BYTES) {
-            buffer = new byte[BUFFER_BYTES];
+        if (before + limit >= buffer.length && buffer.length < BUFFER_BYTES) {
+            buffer = new byte[2 * buffer.length];
         }
         before += limit;
         next = 0;

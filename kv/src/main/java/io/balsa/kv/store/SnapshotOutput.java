@@ -10,6 +10,8 @@ import io.balsa.kv.data.KvReply;
 
 /** The words of {@link KvSnapshot}'s format, written to a stream that buffers them. */
 final class SnapshotOutput {
+    private static final int FIRST_BYTES = 32;
+
     private final OutputStream out;
 
     SnapshotOutput(OutputStream out) {
@@ -23,7 +25,12 @@ final class SnapshotOutput {
     }
 
     static byte[] bytesOf(Words words) {
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        return bytesOf(words, FIRST_BYTES);
+    }
+
+    /** As {@link #bytesOf(Words)}, for words of about so many bytes at most. */
+    static byte[] bytesOf(Words words, int expected) {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream(expected);
         try {
             words.writeTo(new SnapshotOutput(bytes));
         } catch (IOException e) {

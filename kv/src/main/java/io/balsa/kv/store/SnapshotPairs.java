@@ -15,6 +15,8 @@ import java.util.SortedMap;
 import java.util.function.LongConsumer;
 
 import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.data.ListValue;
+import io.balsa.kv.data.StreamValue;
 import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
 import org.pcollections.TreePMap;
@@ -25,6 +27,8 @@ import org.pcollections.TreePSet;
  * built from in one pass: a tree of n pairs with n steps, and no second copy of them. The map can be walked once.
  */
 final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap<byte[], Item> {
+    private static final int BATCH_PARTS = 4_096;
+
     private final SnapshotInput in;
     private final KvView empty;
     private final int size;
@@ -47,7 +51,7 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
     KvView read() throws IOException {
         try {
             final TreePMap<byte[], Item> map = TreePMap.fromSortedMap(this);
-            return new KvView(map, expiries, digest, heapBytes, empty.now(), empty.revision(), empty.written());
+            return new KvView(map, expiries, digest, heapBytes, empty.moment(), empty.revision(), empty.written());
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -58,7 +62,7 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         while (read < size) {
             readNext();
         }
-        return new KvView(empty.map(), expiries, digest, heapBytes, empty.now(), empty.revision(), empty.written());
+        return new KvView(empty.map(), expiries, digest, heapBytes, empty.moment(), empty.revision(), empty.written());
     }
 
     @Override
@@ -102,14 +106,30 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         for (final ValueType type : ValueType.values()) {
             if (type.id() == id) {
                 try {
-                    final List<byte[]> parts = in.parts(bytes -> onGrowth.accept(heapBytes + bytes));
-                    return Item.of(Value.of(type, parts), revision, expiry == 0 ? Keyspace.NEVER : expiry);
+                    return Item.of(readValue(type), revision, expiry == 0 ? Keyspace.NEVER : expiry);
                 } catch (IllegalArgumentException e) {
                     throw in.damaged(e.getMessage());
                 }
             }
         }
         throw in.damaged("there is no value of type " + id);
+    }
+
+    /** Reads lists and streams in batches: their parts take several times the memory until they are packed. */
+    private Value readValue(ValueType type) throws IOException {
+        final int count = in.count("parts", Integer.MAX_VALUE);
+        final int batch = type == ValueType.LIST || type == ValueType.STREAM ? BATCH_PARTS : count;
+        Value value = Value.of(type, readParts(Math.min(count, batch), 0));
+        while (value.partCount() < count) {
+            final List<byte[]> parts = readParts(Math.min(count - value.partCount(), batch), value.heapBytes());
+            value = value instanceof ListValue list ? list.spliced(list.size(), list.size(), parts)
+                : ((StreamValue) value).withParts(parts);
+        }
+        return value;
+    }
+
+    private List<byte[]> readParts(int count, long valueBytes) throws IOException {
+        return in.parts(count, bytes -> onGrowth.accept(heapBytes + valueBytes + bytes));
     }
 
     private final class Walk implements Iterator<Entry<byte[], Item>> {

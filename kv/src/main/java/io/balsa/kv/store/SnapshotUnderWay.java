@@ -7,9 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import io.balsa.kv.data.Digest;
 import io.balsa.kv.data.HeapCost;
+import io.balsa.kv.data.TableValue;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 
@@ -20,19 +22,38 @@ import io.balsa.raft.spi.StorageException;
 final class SnapshotUnderWay implements StateMachine.View {
     /** A smaller collection counts as a whole at its first change. */
     private static final int MANY_PARTS = 64;
+    /** So does one of few bytes, as every packed table is. */
+    private static final int FEW_BYTES = 32 << 10;
+    /** What a change of a list or a stream may copy of the packed items around it. */
+    private static final int RUN_BYTES = 1 << 10;
     /** What overwritten elements may take for each byte of the command that overwrites them. */
     private static final int HEAP_PER_BYTE = 4;
+    /** The wait for a turn may use up one such part of the room. The write itself needs the rest. */
+    private static final int PARTS_OF_ROOM = 16;
 
     /** By the digest of its key, an estimate of the bytes that a large collection still shares with the state. */
     private final Map<Long, Long> stillShared = new HashMap<>();
+    private final LongSupplier roomBytes;
     private volatile KvSnapshot state;
     private volatile boolean givenUp;
     private final AtomicLong keptBytes = new AtomicLong();
     private long keptPairBytes;
     private long keptNodes;
 
-    SnapshotUnderWay(KvSnapshot state) {
+    /** @param roomBytes by how much the present state may still grow; asked by any thread */
+    SnapshotUnderWay(KvSnapshot state, LongSupplier roomBytes) {
         this.state = state;
+        this.roomBytes = roomBytes;
+    }
+
+    @Override
+    public boolean canWait() {
+        return !givenUp && keptBytes() <= Math.max(0, roomBytes.getAsLong()) / PARTS_OF_ROOM;
+    }
+
+    @Override
+    public void release() {
+        state = null;
     }
 
     @Override
@@ -74,12 +95,13 @@ final class SnapshotUnderWay implements StateMachine.View {
         }
         final long whole = frozen.heapBytes(replaced.key()) - HeapCost.HERE.nodeBytes();
         final int parts = frozen.value().partCount();
-        if (parts < MANY_PARTS) {
+        if (parts < MANY_PARTS || whole < FEW_BYTES) {
             return frozen == old ? whole : 0;
         }
         final long shared = stillShared.getOrDefault(Digest.of(replaced.key()), whole);
         final long kept = replaced.change() != Draft.Change.EDITED ? shared : Math.min(shared,
-            replaced.freedBytes() + HEAP_PER_BYTE * argumentBytes + depth(parts) * HeapCost.HERE.nodeBytes());
+            replaced.freedBytes() + HEAP_PER_BYTE * argumentBytes + depth(parts) * HeapCost.HERE.nodeBytes()
+                + (frozen.value() instanceof TableValue ? 0 : RUN_BYTES));
         stillShared.put(Digest.of(replaced.key()), shared - kept);
         return kept;
     }

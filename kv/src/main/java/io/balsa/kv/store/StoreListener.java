@@ -10,6 +10,10 @@ public interface StoreListener {
     default void created(byte[] key) {
     }
 
+    /** Learns that a collection has changed. */
+    default void edited(byte[] key) {
+    }
+
     /** Learns that a snapshot has replaced the state, so that entries were skipped. */
     default void restored() {
     }

@@ -7,9 +7,11 @@ import java.util.TreeSet;
 
 import io.balsa.kv.command.CommandException;
 import io.balsa.kv.data.Limits;
+import io.balsa.kv.data.StringValue;
 
 /** Notes what the commands on a draft have read of the view below it. */
 final class TracedDraft extends Draft {
+    private final Forecast forecast;
     private final KvView base;
     private final SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     private long keyBytes;
@@ -17,15 +19,54 @@ final class TracedDraft extends Draft {
     private boolean listedKeys;
     private long listedUntil = NEVER;
     private boolean readTime;
+    private boolean readExpiry;
+    private byte[] predictedRevision;
+    /** What the present command has met. */
+    private boolean metExpiry;
+    private boolean metTime;
 
-    TracedDraft(KvView base, long seed) {
-        super(base, base.revision() + 1, seed);
-        this.base = base;
+    TracedDraft(Forecast forecast, long seed) {
+        super(forecast.view(), forecast.view().revision() + 1, seed);
+        this.forecast = forecast;
+        this.base = forecast.view();
     }
 
-    /** Returns the keys that were read, with their revisions in the view. */
+    /** Returns the keys that were read and that no entry under way has set, with their revisions in the view. */
     List<KeyRevision> read() {
-        return readAll ? List.of() : keys.stream().map(key -> new KeyRevision(key, base.revision(key))).toList();
+        return readAll ? List.of() : keys.stream().filter(key -> !forecast.hasChanged(key))
+            .map(key -> new KeyRevision(key, base.revision(key))).toList();
+    }
+
+    /** Returns the other keys that were read, with what they hold in the view. */
+    List<KeyContent> predicted() {
+        return keys.stream().filter(forecast::hasChanged).map(key -> KeyContent.of(key, base.item(key), readExpiry))
+            .toList();
+    }
+
+    /** Returns how many bytes the digests of {@link #predicted} read. A collection keeps its digest up to date. */
+    long digestedBytes() {
+        return keys.stream().filter(forecast::hasChanged)
+            .mapToLong(key -> base.item(key).value() instanceof StringValue string ? string.bytes().length : 0).sum();
+    }
+
+    /** Returns a key whose revision or lifetime was read although only its entry will decide that; or null. */
+    byte[] undecidedKey() {
+        return predictedRevision != null || !readExpiry ? predictedRevision
+            : keys.stream().filter(this::hasPredictedLifetime).findFirst().orElse(null);
+    }
+
+    private boolean hasPredictedLifetime(byte[] key) {
+        final Item item = base.item(key);
+        final Item applied = forecast.applied().item(key);
+        return item != null && item.expiresAt() != NEVER && !base.moment().isDated(item.expiresAt())
+            && (applied == null || applied.expiresAt() != item.expiresAt());
+    }
+
+    /** Notes that a command has ended. Only a command that asks for the time can show or compare an expiry. */
+    void endCommand() {
+        readExpiry |= metExpiry && metTime;
+        metExpiry = false;
+        metTime = false;
     }
 
     /** Tells whether more keys were read than {@link #read} can name. */
@@ -47,7 +88,7 @@ final class TracedDraft extends Draft {
         super.pass(key);
         final Item item = base.item(key);
         if (item != null) {
-            listedUntil = Math.min(listedUntil, item.expiresAt() - 1);
+            listedUntil = Math.min(listedUntil, base.moment().dueAt(item.expiresAt()) - 1);
         }
     }
 
@@ -61,14 +102,16 @@ final class TracedDraft extends Draft {
             keyBytes += key.length + Long.BYTES;
             readAll = keyBytes > Limits.COMMAND_BYTES / 4; // the entry needs its room for the writes
         }
-        return super.item(key);
+        final Item item = super.item(key);
+        metExpiry |= item != null && item.expiresAt() != NEVER;
+        return item;
     }
 
     @Override
     public int size() {
         listedKeys = true;
         if (!base.expiries().isEmpty()) {
-            listedUntil = Math.min(listedUntil, base.expiries().first().at() - 1);
+            listedUntil = Math.min(listedUntil, base.moment().dueAt(base.nextExpiry().at()) - 1);
         }
         return super.size();
     }
@@ -86,12 +129,16 @@ final class TracedDraft extends Draft {
             throw new CommandException("this key gets its revision when the script or transaction that has changed it "
                 + "is committed; ask afterwards");
         }
+        if (revision > forecast.applied().revision()) {
+            predictedRevision = key;
+        }
         return revision;
     }
 
     @Override
     public long now() {
         readTime = true;
+        metTime = true;
         return super.now();
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.kv.store;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
@@ -9,10 +10,13 @@ import io.balsa.kv.command.CommandException;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.command.RdbPayload;
+import io.balsa.kv.command.Work;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.script.ScriptHost;
 import io.balsa.kv.wire.OpCode;
+import io.balsa.raft.spi.Levels;
 
 /**
  * Runs a command at the leader, on a view, to learn its {@link Effects}. Scripts run this way, so that no other member
@@ -21,14 +25,18 @@ import io.balsa.kv.wire.OpCode;
 public final class Trial extends Execution {
     private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply must fit one log "
         + "entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script or transaction");
+    /** The log gets only the writes that succeeded, so no RESTORE below that level has ever held a stream. */
+    private static final KvReply.Failure NO_STREAMS_YET = KvReply.Failure.error("Bad data format: streams need level "
+        + Levels.STREAMS + "; run 'balsa member upgrade' when all nodes are up and run this program");
 
     /**
      * Bounds one trial.
      *
      * @param room   by how many bytes the state may grow
+     * @param level  the highest that the group has committed
      * @param isLate asked before each command; every member will spend as long on the writes as the leader does
      */
-    public record Bounds(long room, BooleanSupplier isLate) {
+    public record Bounds(long room, int level, BooleanSupplier isLate) {
     }
 
     /** Ends a trial whose writes do not fit the heap. */
@@ -40,10 +48,39 @@ public final class Trial extends Execution {
         }
     }
 
+    /** Ends a trial that meets a command above the group's level. */
+    public static final class LevelException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        /** In upper case. */
+        public final String command;
+        public final int level;
+
+        LevelException(CommandSpec spec) {
+            super(null, null, false, false);
+            command = spec.name();
+            level = spec.level();
+        }
+    }
+
+    /** Ends a trial whose entry could not name what it has read of a forecast. It can be repeated after a commit. */
+    public static final class TooEarlyException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        /** The key that an entry under way changes; null where any change is in the way. */
+        public final byte[] key;
+
+        TooEarlyException(byte[] key) {
+            super(null, null, false, false);
+            this.key = key;
+        }
+    }
+
     /** Holds a command that has changed the draft, and how many events the draft had before it. */
     private record Write(List<byte[]> words, int eventsBefore) {
     }
 
+    private final Forecast forecast;
     private final KvView view;
     private final TracedDraft draft;
     private final BiFunction<List<byte[]>, ScriptHost, KvReply> scripts;
@@ -51,25 +88,39 @@ public final class Trial extends Execution {
     private final List<Write> writes = new ArrayList<>();
     private long writtenBytes;
     private long growth;
+    /** Whether the entry will do what the draft shows, if it holds. */
+    private boolean draftPredicts;
 
     /** Prepares one trial; {@code scripts} executes EVAL and its relatives. */
     public Trial(KvView view, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
-        this(new TracedDraft(view, seed), scripts, bounds);
+        this(Forecast.of(view), scripts, bounds, seed);
     }
 
-    private Trial(TracedDraft draft, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds) {
+    /** Prepares a trial behind the entries that are under way. */
+    public Trial(Forecast forecast, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
+        this(forecast, new TracedDraft(forecast, seed), scripts, bounds);
+    }
+
+    private Trial(Forecast forecast, TracedDraft draft, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts,
+                  Bounds bounds) {
         super(draft);
+        this.forecast = forecast;
         this.view = draft.view();
         this.draft = draft;
         this.scripts = scripts;
         this.bounds = bounds;
+        final boolean counts = bounds.level >= Levels.COUNTED_WORK;
+        bound(Work.ofTrial(counts ? Work.STEPS : Long.MAX_VALUE, HeapShare.allowance(view.heapBytes(), bounds.room)),
+            counts);
     }
 
     /**
      * Runs a command, and returns what the log gets in its place.
      *
      * @param latest the cluster time up to which the result holds if the command has read the time
-     * @throws NoRoomException when the state would grow by more than there is room for
+     * @throws NoRoomException   when the state would grow by more than there is room for
+     * @throws LevelException    when a script calls a command that the group does not have yet
+     * @throws TooEarlyException when the entries under way have to be applied first
      */
     public Command effectsOf(Command command, long latest) {
         final Draft.Mark start = draft.mark();
@@ -79,6 +130,8 @@ public final class Trial extends Execution {
         } catch (CommandException boundPassed) {
             reply = takeBack(start, boundPassed.failure());
         }
+        draft.endCommand();
+        final List<KeyContent> predicted = predicted();
         final long rights = command.number() & (Needs.READ_RIGHT | Needs.WRITE_RIGHT);
         final Command effects = new Effects(
             command.op() == OpCode.TRANSACTION ? Transaction.of(command.arguments()).watched() : List.of(),
@@ -86,12 +139,39 @@ public final class Trial extends Execution {
             draft.hasListedKeys() ? view.written() : Effects.ANY,
             draft.hasReadTime() ? view.now() : Effects.ANY,
             Math.min(draft.listedUntil(), draft.hasReadTime() ? latest : Keyspace.NEVER),
-            writes.stream().map(Write::words).toList(), reply)
-            .command(rights);
+            writes.stream().map(Write::words).toList(), reply,
+            view.moment().hasDate() ? OptionalLong.of(view.moment().dateAhead()) : OptionalLong.empty(),
+            predicted).command(rights);
+        if (!effects.fits() && forecast.hasChanges()) {
+            throw new TooEarlyException(null); // the entry of this failure names nothing that was read
+        }
+        draftPredicts = effects.fits() && command.op() != OpCode.TRANSACTION; // a watched key may stop a transaction
         return effects.fits() ? effects
             : new Effects(List.of(), List.of(), Effects.ANY, Effects.ANY, Effects.ANY, Keyspace.NEVER, List.of(),
-                TOO_MUCH)
+                TOO_MUCH, OptionalLong.empty(), List.of())
                 .command(rights);
+    }
+
+    private List<KeyContent> predicted() {
+        if (!forecast.hasChanges()) {
+            return List.of();
+        }
+        // Every member takes the digests, at each replay again, and no step counts them.
+        if (draft.hasReadAll() || draft.hasListedKeys() || draft.digestedBytes() > Limits.VALUE_BYTES) {
+            throw new TooEarlyException(null);
+        }
+        final List<KeyContent> predicted = draft.predicted();
+        final boolean mayPredict = bounds.level >= Levels.PIPELINED_SCRIPTS && view.moment().hasDate();
+        final byte[] awaited = mayPredict || predicted.isEmpty() ? draft.undecidedKey() : predicted.getFirst().key();
+        if (awaited != null) {
+            throw new TooEarlyException(awaited);
+        }
+        return predicted;
+    }
+
+    /** Returns the trial's forecast with its effects as the next entry, mostly without executing them again. */
+    public Forecast forecastAfter(Command effects) {
+        return draftPredicts ? forecast.with(draft, effects) : forecast.after(effects);
     }
 
     /** Returns the most bytes that the state had grown by during the trial. */
@@ -110,12 +190,19 @@ public final class Trial extends Execution {
         if (Needs.isOfScripts(name)) {
             return callScript(name, words);
         }
+        final CommandSpec spec = CommandTable.find(name);
+        if (spec.level() > bounds.level) {
+            throw new LevelException(spec);
+        }
+        if (bounds.level < Levels.STREAMS && name.startsWith("RESTORE") && RdbPayload.hasStream(words.get(3))) {
+            return NO_STREAMS_YET;
+        }
         final int eventsBefore = draft.events().size();
         final KvReply reply = super.call(name, words);
-        final CommandSpec spec = CommandTable.find(name);
         if (spec.has(CommandSpec.Trait.SHOWS_TIME)) {
             draft.now();
         }
+        draft.endCommand();
         if (draft.events().size() > eventsBefore) {
             note(new Write(words, eventsBefore));
         }
@@ -148,15 +235,9 @@ public final class Trial extends Execution {
     private KvReply callFromScript(List<byte[]> words, boolean isReadOnly) {
         final String name = CommandTable.name(words.getFirst());
         final CommandSpec spec = CommandTable.find(name);
-        if (name.equals("PING") && words.size() == 1) {
-            return new KvReply.Text("PONG");
-        }
-        if (name.equals("ECHO") && words.size() == 2) {
-            return new KvReply.Bulk(words.get(1));
-        }
         if (spec == null) {
             return KvReply.Failure.error(Needs.isKnown(name) ? "This Redis command is not allowed from script"
-                : "Unknown Redis command called from script");
+                : "Unknown Redis command called from script: '" + name.replaceAll("[^!-~]", "?") + "'");
         }
         if (!spec.takes(words.size())) {
             return KvReply.Failure.error("Wrong number of args calling Redis command from script");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import io.balsa.cli.UsageException;
 import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

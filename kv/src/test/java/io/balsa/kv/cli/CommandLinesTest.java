@@ -119,7 +119,8 @@ final class CommandLinesTest {
         final Set<String> all = Main.commandLine().getSubcommands().keySet();
         assertTrue(all.containsAll(Set.of("node", "get", "help")), all.toString());
         for (final String name : all) {
-            assertEquals(name.equals("help") ? all : Set.of(name), Main.commandLine(name).getSubcommands().keySet());
+            assertEquals(Set.of("help", "completion").contains(name) ? all : Set.of(name),
+                Main.commandLine(name).getSubcommands().keySet());
         }
         assertEquals(all, Main.commandLine("--help").getSubcommands().keySet());
     }

@@ -79,6 +79,19 @@ class ImportCommandTest {
     }
 
     @Test
+    void aLargeStreamArrivesWithItsLastId() throws IOException {
+        redis.pipeline(IntStream.rangeClosed(1, 700)
+            .mapToObj(i -> List.of("XADD", "events", i + "-1", "n", "" + i, "text", noise(2_000))).toList());
+        redis.ask("XDEL", "events", "700-1", "5-1");
+        assertImport(0, "copied 1 kept 0 refused 0");
+        redis.assertHasTheSame(balsa, "events");
+        assertEquals("700-2", balsa.ask("XADD", "events", "700-*", "a", "b").text());
+
+        redis.ask("XGROUP", "CREATE", "events", "readers", "$");
+        assertImport(1, "consumer groups are not supported", "--replace");
+    }
+
+    @Test
     void smallDumpsOfLongStringsAreSpreadOverEntries() throws IOException {
         redis.pipeline(IntStream.range(0, 40).mapToObj(i -> List.of("SETRANGE", "k" + i, "1000000", "x")).toList());
         assertImport(0, "copied 40 kept 0 refused 0");
@@ -89,12 +102,13 @@ class ImportCommandTest {
     void presentKeysStayAndUnfitOnesAreNamed() throws IOException {
         redis.ask("MSET", "small", "new", "large", noise(Limits.VALUE_BYTES), "k".repeat(Limits.KEY_BYTES + 1), "v");
         redis.ask("XADD", "stream\n", "*", "a", "b");
+        redis.ask("XGROUP", "CREATE", "stream\n", "readers", "$");
         redis.ask("RPUSH", "too-wide", noise(600_000), noise(2 * Limits.VALUE_BYTES));
         balsa.ask("MSET", "small", "old", "large", "old");
 
         assertImport(1, "copied 0 kept 2 refused 3");
         assertEquals("*[$old, $old]", balsa.ask("MGET", "small", "large").toString());
-        assertImport(1, "key \"stream\\x0a\" is not copied: Bad data format: streams", "--replace");
+        assertImport(1, "key \"stream\\x0a\" is not copied: Bad data format: consumer groups", "--replace");
         redis.assertHasTheSame(balsa, "small");
         redis.assertHasTheSame(balsa, "large");
         assertEquals("2", balsa.ask("DBSIZE").text());

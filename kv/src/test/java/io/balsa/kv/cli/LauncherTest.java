@@ -187,6 +187,32 @@ final class LauncherTest {
     }
 
     @Test
+    void aRehearsalThatFailsLeavesNoArchiveAndIsRepeatedLater() throws Exception {
+        make(JAR);
+        script(makeJdk("a", "21"), "case $1 in -XX:ArchiveClassesAtExit=*) exit 1 ;; esac");
+        assertEquals(2, run(BALSA, Map.of(), "cluster", "--dir", "d").err.size());
+        assertEquals(List.of(), run(BALSA, Map.of(), "cluster", "--dir", "d").err, "not at each start");
+        try (Stream<Path> files = Files.list(root.resolve(JAR).getParent())) {
+            final List<Path> left = files.filter(file -> file.toString().contains(".jsa")).toList();
+            assertEquals(1, left.size(), "the log alone: " + left);
+            Files.setLastModifiedTime(left.getFirst(), FileTime.fromMillis(86_400_000));
+        }
+        makeJdk("a", "21");
+        final Said later = run(BALSA, Map.of(), "cluster", "--dir", "d");
+        assertTrue(later.out.stream().anyMatch(word -> word.startsWith("-XX:SharedArchiveFile=")), later::toString);
+    }
+
+    @Test
+    void onWindowsOneLineNamesWsl() throws Exception {
+        script(tools.resolve("uname"), "echo MINGW64_NT-10.0");
+        final Said said = run(BALSA, Map.of(), "get", "k");
+        assertEquals(UNAVAILABLE, said.status);
+        assertEquals(
+            List.of("balsa: it does not run on Windows itself: use WSL 2, with this folder on its Linux file system"),
+            said.err);
+    }
+
+    @Test
     void optionsThatTheJvmRefusesAreNoAnswerToACommand() throws Exception {
         make(JAR);
         final Path java = makeJdk("a", "26");

@@ -34,6 +34,7 @@ import io.balsa.raft.Change;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,7 @@ class LockedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void theKeyIsTheWayBackAndABackupCarriesTheUsers() throws IOException {
         for (final String line : List.of("get k", "put k v", "status", "status --check", "member list", "leader move",
             "snapshot take", "backup save DIR/backup", "user list")) {
@@ -101,7 +103,7 @@ class LockedClusterTest {
     }
 
     @Test
-    void aNodeWhoseSnapshotIsOlderThanTheUsersStaysClosedWithoutALeader() {
+    void aNodeWhoseSnapshotIsOlderThanTheUsersStaysClosedWithoutALeader() throws IOException {
         final Credentials ofNode = Credentials.ofNode(Optional.of(tls), Optional.of(key));
         final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), TIMEOUT, ofNode);
         nodes.add(KvNode.start(group.joining(options(1, "1").build(), OptionalInt.empty())));
@@ -109,6 +111,12 @@ class LockedClusterTest {
         run(ExitStatus.USAGE, "get k --reads stale");
         closeAll();
 
+        // After a clean stop the node applies its log again, and strangers never see the state before the users.
+        nodes.add(KvNode.start(options(0, "0").build()));
+        assertTrue(run(ExitStatus.USAGE, "get k --reads stale").contains("Authentication required"));
+        closeAll();
+
+        Files.delete(dir.resolve("0/.committed")); // as after a crash, so the log is not applied without a leader
         nodes.add(KvNode.start(options(0, "0").requestDeadline(Duration.ofMillis(20)).build()));
         assertTrue(run(ExitStatus.OK, "get k --reads stale --cluster-key-file DIR/key").contains("early"));
         run(ExitStatus.UNAVAILABLE, "get k --reads stale --timeout 500ms");

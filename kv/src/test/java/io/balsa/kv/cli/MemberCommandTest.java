@@ -15,6 +15,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.balsa.kv.KvNode;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +46,7 @@ final class MemberCommandTest {
         System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
         assertEquals(ExitStatus.OK, run("member", "upgrade"), "done already, or done now");
+        assertTrue(text(out).endsWith("level " + Levels.newest() + "\n"), text(out));
     }
 
     @AfterEach
@@ -57,7 +59,7 @@ final class MemberCommandTest {
     @Test
     void theMembersAreShownToPeopleAndPrograms() {
         assertEquals(ExitStatus.OK, run("member", "list"));
-        assertEquals("node 0 voter " + address + " leads\nlevel 2\n", text(out));
+        assertEquals("node 0 voter " + address + " leads\n", text(out));
         assertEquals(ExitStatus.OK, run("member", "list", "--json"));
         final JsonObject group = JsonParser.parseString(text(out)).getAsJsonObject();
         assertEquals("voter", group.getAsJsonArray("members").get(0).getAsJsonObject().get("role").getAsString());

@@ -44,6 +44,12 @@ final class NodeSettingsTest {
     }
 
     @Test
+    void theSizeThatIsAdvisedForASegmentIsTaken() throws IOException {
+        final String advised = print(2, REQUIRED, "--log-segment", "1MiB").replaceAll("(?s).*such as (\\w+).*", "$1");
+        assertTrue(print(0, REQUIRED, "--log-segment", advised).contains("log-segment = " + advised));
+    }
+
+    @Test
     void theLogWriterIsASetting() throws IOException {
         assertTrue(print(0, REQUIRED).replaceAll(" +", " ").contains("log-writer = mapped # default"));
         assertTrue(print(0, REQUIRED + "log-writer = calls").replaceAll(" +", " ").contains("log-writer = calls # "));
@@ -67,7 +73,7 @@ final class NodeSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"hartbeat = 5ms | did you mean 'heartbeat'?", "heartbeat = 5 | is not a time",
-        "heartbeat 5ms | name = value", "heartbeat = | name = value", "id = 2 | also set at", "rebuild = maybe | maybe",
+        "heartbeat 5ms | name = value", "heartbeat = | has no value", "id = 2 | also set at", "rebuild = maybe | maybe",
         "bootstrap = true | balsa init", "unsafe-recover = TRUE | for one start", "members = 1 | --members"})
     void aMistakeIsNamedWithItsLine(String line, String named) throws IOException {
         final String said = print(2, REQUIRED + line);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,18 +95,20 @@ final class UsageTest {
         "backup                                               | restore",
         "backup save                                          | FILE",
         "backup save f --at 1                                 | --at",
+        "backup rescue DIR f                                  | --old-nodes-are-stopped",
+        "backup rescue DIR DIR/f --old-nodes-are-stopped      | choose a place outside",
         "backup verify                                        | FILE",
         "backup restore f                                     | --cluster-name",
         "backup restore f --dir DIR --cluster-name n --id 1   | --members",
         "backup restore f --dir DIR --cluster-name n --nodes 0 | --nodes",
         "backup restore f --dir DIR --cluster-name n --founding 1 | --founding belongs to --id",
         "backup restore f --dir DIR --cluster-name n --founding x | 'x' is no number of 1 to 16",
-        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 20MiB | segmentBytes",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 20MiB | --log-segment must",
         "cluster --dir DIR --snapshot-every 5T                | '5T' is not a size; write it like",
         "cluster --dir DIR --keep-log 64m --disk-stall-timeout 1h --nodes 0 | --nodes",
         "cluster --dir DIR --log-writer direct                | mapped, calls",
         "cluster --dir DIR --keep-log 9999999GiB              | pebibyte",
-        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 1KiB | logSegment",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 1KiB | 16MiB to 1GiB",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --disk-stall-timeout 1ms | diskStallTimeout",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --cluster-id xyz | 'xyz' is no number",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --bootstrap --rebuild | not both",
@@ -169,9 +173,30 @@ final class UsageTest {
         assertEquals(ExitStatus.NEGATIVE, run("log", "verify", data));
         assertEquals(ExitStatus.NEGATIVE, run("log", "stats", data));
         assertEquals(ExitStatus.NEGATIVE, run("log", "dump", data));
+        assertEquals(ExitStatus.NEGATIVE, run("log", "dump", data, "--entry", "1"));
         assertEquals(ExitStatus.NEGATIVE, run("snapshot", "list", data));
         assertEquals(ExitStatus.FAILED, run("node", "--id", "0", "--members", "0=127.0.0.1:9000", "--resp-port", "0",
             "--dir", data));
+    }
+
+    @Test
+    void dumpShowsOneEntryAndNamesOneThatIsMissing() throws IOException {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/98f7ee6/level-2"))) {
+            DirectoryArchive.unpack(archive, dir);
+        }
+        final String data = dir.resolve("1").toString();
+        assertEquals(ExitStatus.OK, run("log", "dump", data));
+        final String listed = out.toString(StandardCharsets.UTF_8).lines()
+            .filter(line -> line.endsWith("entry index 59 term 1 command 8 bytes")).findFirst().orElseThrow();
+        out.reset();
+        assertEquals(ExitStatus.OK, run("log", "dump", data, "--entry", "59"));
+        assertEquals(List.of(listed.substring(listed.indexOf("record ")) + ": h'00000100be020100'"),
+            out.toString(StandardCharsets.UTF_8).lines().toList());
+
+        out.reset();
+        assertEquals(ExitStatus.NEGATIVE, run("log", "dump", data, "--entry", "999999"));
+        assertEquals(0, out.size());
+        assertTrue(errors().contains("has no entry 999999; `balsa log stats` gives its range"), errors());
     }
 
     private int run(String... arguments) {

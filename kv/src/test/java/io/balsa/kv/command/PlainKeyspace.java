@@ -20,6 +20,10 @@ public final class PlainKeyspace implements Keyspace {
     private TreeMap<byte[], Entry> entries = new TreeMap<>(Arrays::compareUnsigned);
     private final Random random = new Random(1);
     private long now = 1_800_000_000_123L;
+    /** How far the date is ahead of the time that lifetimes count. */
+    private long ahead;
+    /** Whether deadlines follow the date; they are kept negated then. */
+    private boolean hasDates;
     private int changes;
 
     public PlainKeyspace copy() {
@@ -28,10 +32,21 @@ public final class PlainKeyspace implements Keyspace {
 
     /** Returns a copy at another time, without the keys that have expired by then. */
     public PlainKeyspace at(long millis) {
+        return at(millis, ahead, hasDates);
+    }
+
+    /** As {@link #at(long)}, where lifetimes count a time that is so far behind the date. */
+    public PlainKeyspace at(long date, long dateAhead) {
+        return at(date, dateAhead, true);
+    }
+
+    private PlainKeyspace at(long date, long dateAhead, boolean withDates) {
         final PlainKeyspace copy = new PlainKeyspace();
+        copy.now = date;
+        copy.ahead = dateAhead;
+        copy.hasDates = withDates;
         copy.entries.putAll(entries);
-        copy.entries.values().removeIf(entry -> entry.expiresAt <= millis);
-        copy.now = millis;
+        copy.entries.values().removeIf(entry -> copy.dateOf(entry.expiresAt) <= date);
         return copy;
     }
 
@@ -78,7 +93,7 @@ public final class PlainKeyspace implements Keyspace {
     @Override
     public void put(byte[] key, Value value, long expiresAt) {
         changes++;
-        entries.compute(key, (same, old) -> expiresAt <= now() ? null : new Entry(value, expiresAt));
+        entries.compute(key, (same, old) -> dateOf(expiresAt) <= now() ? null : new Entry(value, expiresAt));
     }
 
     @Override
@@ -116,12 +131,30 @@ public final class PlainKeyspace implements Keyspace {
 
     @Override
     public long after(long millis) {
-        return Math.addExact(now(), millis);
+        return Math.max(0, Math.addExact(now - ahead, millis));
+    }
+
+    @Override
+    public long on(long date) {
+        return hasDates ? -Math.max(1, date) : date;
+    }
+
+    @Override
+    public long dateOf(long expiry) {
+        if (hasDates && expiry < 0) {
+            return -expiry;
+        }
+        return expiry == NEVER ? NEVER : Math.min(expiry, NEVER - 1 - Math.max(0, ahead)) + ahead;
     }
 
     @Override
     public RandomGenerator random() {
         return random;
+    }
+
+    @Override
+    public Work work() {
+        return Work.unbounded();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 import io.balsa.kv.data.Value;
@@ -74,6 +75,13 @@ public final class RandomWords {
         LPOS list name RANK:index? COUNT:count? MAXLEN:count?
         LMPOP|BLMPOP:0.01 2 list list end COUNT:count?
         RPOPLPUSH:list:list|BRPOPLPUSH:list:list:0.01|LMOVE:list:list:end:end|BLMOVE:list:list:end:end:0.01
+        XADD stream newId name:value+
+        XADD stream NOMKSTREAM? MAXLEN:count|MAXLEN:=:7|MINID:id|MINID:=:id? newId name:value+
+        XADD TIMED MAXLEN:~:count|MINID:~:id:LIMIT:count? * name:value
+        XLEN:stream|XDEL:stream:id|XDEL:stream:id:id:id|XTRIM:stream:MAXLEN:index|XTRIM:stream:MINID:id
+        XRANGE|XREVRANGE stream -|idBound|plus idBound|plus|- COUNT:index?
+        XREAD COUNT:index? BLOCK:10? STREAMS stream:after|stream:stream:after:after
+        COPY:stream:stream:REPLACE|RENAME:stream:stream|XTRIM:stream:MAXLEN:~:1000:LIMIT:count
         """.replace("aggregate", "AGGREGATE:SUM|AGGREGATE:MIN|AGGREGATE:MAX");
     private static final List<String> LINES = FORMS.lines().toList();
     private static final String[] ODD_WORDS = {"", "x", "0", "-1", "+1", "01", "1.5", " 1", "1 ", "1d", "nan", "inf",
@@ -81,9 +89,18 @@ public final class RandomWords {
         "9223372036854775808", "4294967296000", "nx", "XX", "LIMIT", "COUNT", "withscores", "REV"};
 
     private final RandomGenerator random;
+    private final UnaryOperator<String> replace;
+    /** Rises, since a stream takes only ids above its last. */
+    private int streamTime;
 
     public RandomWords(RandomGenerator random) {
+        this(random, UnaryOperator.identity());
+    }
+
+    /** Lets {@code replace} turn each kind of word into another kind, or into a word. */
+    RandomWords(RandomGenerator random, UnaryOperator<String> replace) {
         this.random = random;
+        this.replace = replace;
     }
 
     public static List<byte[]> bytes(List<String> words) {
@@ -100,7 +117,7 @@ public final class RandomWords {
                 : term.endsWith("+") ? 1 + random.nextInt(3) : 1;
             for (int i = 0; i < times; i++) {
                 for (final String kind : any(term.replace("?", "").replace("+", "").split("\\|")).split(":", -1)) {
-                    words.add(word(kind));
+                    words.add(word(replace.apply(kind)));
                 }
             }
         }
@@ -127,8 +144,8 @@ public final class RandomWords {
     /** Draws a word of a kind; any other word stands for itself. */
     public String word(String kind) {
         return switch (kind) {
-            case "key" -> any("string", "hash", "set", "zset", "list") + random.nextInt(3);
-            case "string", "hash", "set", "zset", "list" ->
+            case "key" -> any("string", "hash", "set", "zset", "list", "stream") + random.nextInt(3);
+            case "string", "hash", "set", "zset", "list", "stream" ->
                 random.nextInt(40) == 0 ? word("key") : kind + random.nextInt(3);
             case "name" -> any("a", "b", "c", "ab", "ba", "", "7", "-300", "\u00ff\r\n", "long".repeat(20));
             case "value" -> word(any("name", "index", "score"));
@@ -139,13 +156,23 @@ public final class RandomWords {
             case "bound" -> any("", "(") + any(word("score"), word("index"), "-inf", "+inf");
             case "edge" -> any("-", "+", "[" + word("name"), "(" + word("name"), any("[b", "(b", "b"));
             case "pattern" -> any("*", "", "?", "s", "[a-h]", "[^s]") + any("*", "*t", "\\a", "") + any("*", "?", "[1");
+            case "id" -> Math.max(0, streamTime - random.nextInt(8)) + any("", "-0", "-0", "-1");
+            case "newId" -> {
+                streamTime += random.nextInt(2);
+                yield streamTime + any("", "-*", "-*", "-1");
+            }
+            case "idBound" -> any("", "(") + word("id");
+            case "after" -> any(word("id"), word("id"), "0", "$");
+            case "plus" -> "+";
             case "end" -> any("LEFT", "right");
             case "seconds" -> any("1000000000", "1100000000", "1200000000", "-5");
             case "date" -> any("14000000000", "15000000000", "16000000000", "1");
             case "millis" -> word("seconds") + "000";
             case "instant" -> word("date") + any("000", "499", "500");
             case "payload" -> new String(
-                RdbPayload.write(Value.of(ValueType.LIST, bytes(List.of(word("name"), word("name"))))), ISO_8859_1);
+                RdbPayload.write(Value.of(ValueType.LIST, bytes(List.of(word("name"), word("name")))),
+                    Work.unbounded()),
+                ISO_8859_1);
             default -> kind;
         };
     }

@@ -46,7 +46,7 @@ class RdbPayloadTest {
         SampleKeys.commands().forEach(written::run);
         for (final String server : SERVERS) {
             final PlainKeyspace restored = new PlainKeyspace();
-            recorded(server).forEach((key, payload) -> restored.put(key.getBytes(US_ASCII), RdbPayload.read(payload)));
+            recorded(server).forEach((key, payload) -> restored.put(key.getBytes(US_ASCII), read(payload)));
             assertEquals(written.contents(), restored.contents(), server);
         }
     }
@@ -56,7 +56,7 @@ class RdbPayloadTest {
         final Map<String, byte[]> payloads = recorded("field-expiry");
         payloads.forEach((name, payload) -> {
             if (name.endsWith("persisted")) {
-                assertEquals(4, RdbPayload.read(payload).partCount(), name);
+                assertEquals(4, read(payload).partCount(), name);
             } else {
                 assertTrue(RdbPayload.hasExpiringFields(payload), name);
                 assertRefused(payload, RdbPayload.FIELDS_EXPIRE);
@@ -85,11 +85,11 @@ class RdbPayloadTest {
         "reference before start,00c302032000"})
     void whatIsNoValueIsRefused(String what, String body) {
         assertThrows(CommandException.class,
-            () -> RdbPayload.read(RdbPayload.withFooter(HexFormat.of().parseHex(body))), what);
+            () -> read(RdbPayload.withFooter(HexFormat.of().parseHex(body))), what);
     }
 
     private static void assertRefused(byte[] payload, String reason) {
-        final String message = assertThrows(CommandException.class, () -> RdbPayload.read(payload)).getMessage();
+        final String message = assertThrows(CommandException.class, () -> read(payload)).getMessage();
         assertTrue(message.contains(reason), message);
     }
 
@@ -106,9 +106,13 @@ class RdbPayloadTest {
             });
         }
         Fuzzer.of("dump", input -> {
-            final Value value = RdbPayload.read(RdbPayload.withFooter(input));
-            assertEquals(value.digest(), RdbPayload.read(RdbPayload.write(value)).digest());
+            final Value value = read(RdbPayload.withFooter(input));
+            assertEquals(value.digest(), read(RdbPayload.write(value, Work.unbounded())).digest());
             return true;
         }).refusal(CommandException.class).allocates(256 << 10, 2048).run(samples, 4_000);
+    }
+
+    private static Value read(byte[] payload) {
+        return RdbPayload.read(payload, Work.unbounded());
     }
 }

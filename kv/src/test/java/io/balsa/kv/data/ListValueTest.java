@@ -1,5 +1,6 @@
 package io.balsa.kv.data;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +28,7 @@ class ListValueTest {
 
             final List<byte[]> backwards = new ArrayList<>();
             list.items().walk(true).forEach(backwards::add);
-            assertEquals(model.reversed(), backwards);
+            assertArrayEquals(model.reversed().toArray(), backwards.toArray());
             assertEquals(ListValue.EMPTY.spliced(0, 0, model).digest(), list.digest());
             assertTrue(list.items().height() <= 1.45 * Math.log(model.size() + 2.0) / Math.log(2));
         }

@@ -29,7 +29,7 @@ class ValueCostTest {
             option, "-cp", System.getProperty("java.class.path"), ValueCostTest.class.getName()).start();
         final List<String> lines = process.inputReader(UTF_8).lines().toList();
         assertEquals(0, process.waitFor());
-        assertEquals(8, lines.size());
+        assertEquals(15, lines.size());
         lines.forEach(line -> assertEquals(1, Double.parseDouble(line.split(" ", 2)[0]), TOLERANCE, line));
     }
 
@@ -37,6 +37,7 @@ class ValueCostTest {
         for (final ValueType type : EnumSet.complementOf(EnumSet.of(ValueType.STRING))) {
             ratio(type, 1, 2); // loads the classes
             System.out.println(ratio(type, ELEMENTS, 1) + " small " + type);
+            System.out.println(ratio(type, ELEMENTS / 100, 100) + " medium " + type);
             System.out.println(ratio(type, 1, ELEMENTS) + " large " + type);
         }
     }
@@ -52,6 +53,13 @@ class ValueCostTest {
     }
 
     private static Value filled(ValueType type, int size) {
+        if (type == ValueType.STREAM) {
+            StreamValue stream = StreamValue.EMPTY;
+            for (int i = 1; i <= size; i++) {
+                stream = stream.with(new StreamEntry(new StreamId(i, 0), List.of(new byte[5], new byte[i % 200])));
+            }
+            return stream;
+        }
         final List<byte[]> parts = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             parts.add(Arrays.copyOf(Decimal.format(i), 6 + i % 30));

@@ -15,8 +15,8 @@ import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.RandomWords;
 import io.balsa.kv.data.KvReply;
-import io.balsa.kv.server.SimClerk;
-import io.balsa.kv.server.SimStore;
+import io.balsa.kv.server.route.SimClerk;
+import io.balsa.kv.server.route.SimStore;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.KeyRevision;
@@ -27,12 +27,14 @@ import io.balsa.raft.testkit.linearizability.Recorder;
 import io.balsa.raft.testkit.linearizability.Verdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Has clients send every command to simulated servers that crash, lose messages and catch up by snapshots. The history
  * must be linearizable. Odd seeds send lone commands, watched transactions and a script; even seeds send transactions
  * that tell their time, on keys that expire meanwhile. {@code -Dseeds=N} sets the length of the soak.
  */
+@Timeout(300)
 class AllCommandsLabTest {
     private static final int SERVERS = 3;
     private static final int CLIENTS = 4;
@@ -55,6 +57,7 @@ class AllCommandsLabTest {
 
     @Test
     @Tag("soak")
+    @Timeout(3_600)
     void soak() {
         IntStream.range(100, 100 + Integer.getInteger("seeds", 200)).forEach(this::play);
     }
@@ -111,7 +114,8 @@ class AllCommandsLabTest {
             for (int i = 0; i < OPERATIONS; i++) {
                 if (timed) {
                     final List<String> expire = List.of("PEXPIRE", source.word("key"), "" + random.nextInt(2_000));
-                    transact(client, clerk, List.of(), List.of(List.of("TIME"), draw(), draw(), draw(), expire));
+                    transact(client, clerk, List.of(), List.of(List.of("TIME"), List.of("PTTL", KeyspaceModel.CLOCK),
+                        draw(), draw(), draw(), expire, List.of("SET", KeyspaceModel.CLOCK, "", "NX", "EX", "86400")));
                 } else if (i % 5 == 0) {
                     watch(client, clerk);
                 } else if (i % 10 == 1) {
@@ -124,10 +128,11 @@ class AllCommandsLabTest {
             finished++;
         }
 
-        /** SPOP depends on the time, and the time that a trial reads may be behind that of its entry. */
+        /** SPOP and XADD with * depend on the time, and the time that a trial reads may be behind that of its entry. */
         private List<String> draw() {
             return Stream.generate(source::next).filter(words -> timed
-                ? !CommandTable.find(words.getFirst()).has(AMPLIFIES) : !words.getFirst().equals("SPOP"))
+                ? !CommandTable.find(words.getFirst()).has(AMPLIFIES) : !words.getFirst().equals("SPOP")
+                    && !words.contains("TIMED"))
                 .findFirst().orElseThrow();
         }
 

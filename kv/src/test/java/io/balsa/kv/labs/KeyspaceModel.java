@@ -1,8 +1,10 @@
 package io.balsa.kv.labs;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.command.PlainKeyspace;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
@@ -10,11 +12,15 @@ import io.balsa.raft.testkit.linearizability.Model;
 
 /**
  * Executes transactions one at a time on a {@link PlainKeyspace}; a lone command is a transaction of one. The answer to
- * a leading TIME sets the model's clock, which must never go back.
+ * a leading TIME sets the model's date, which must never go back. The PTTL of {@link #CLOCK} that follows
+ * shows the time that lifetimes count.
  *
  * @param timed whether every transaction begins with TIME, so that replies about time can be compared exactly
  */
 record KeyspaceModel(boolean timed) implements Model<KeyspaceModel.State, List<List<String>>, List<KvReply>> {
+    /** A key whose lifetime outlasts the run. */
+    static final String CLOCK = "clock";
+
     /** Compares keys by their contents and the time. */
     record State(PlainKeyspace keys, List<String> contents) {
         @Override
@@ -35,7 +41,7 @@ record KeyspaceModel(boolean timed) implements Model<KeyspaceModel.State, List<L
 
     @Override
     public Optional<State> step(State state, List<List<String>> commands, List<KvReply> replies) {
-        final PlainKeyspace keys = state.keys.at(timed ? millis(replies.getFirst()) : state.keys.now());
+        final PlainKeyspace keys = timed ? at(state.keys, replies) : state.keys.copy();
         boolean possible = keys.now() >= state.keys.now();
         for (int i = 0; possible && i < commands.size(); i++) {
             final String name = commands.get(i).getFirst();
@@ -50,6 +56,12 @@ record KeyspaceModel(boolean timed) implements Model<KeyspaceModel.State, List<L
         final PlainKeyspace keys = state.keys.copy();
         commands.forEach(keys::run);
         return new State(keys, keys.contents());
+    }
+
+    private static PlainKeyspace at(PlainKeyspace keys, List<KvReply> replies) {
+        final long date = millis(replies.getFirst());
+        final long expiry = keys.expiresAt(CLOCK.getBytes(StandardCharsets.US_ASCII));
+        return keys.at(date, expiry == Keyspace.NEVER ? 0 : date + ((KvReply.Int) replies.get(1)).value() - expiry);
     }
 
     private static long millis(KvReply time) {

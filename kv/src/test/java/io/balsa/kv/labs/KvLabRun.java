@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.balsa.kv.server.SimStore;
+import io.balsa.kv.server.route.SimStore;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.linearizability.History;

@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.kv.labs.StoreModel.Answer;
 import io.balsa.kv.labs.StoreModel.Digest;
-import io.balsa.kv.server.SimClerk;
-import io.balsa.kv.server.SimStore;
+import io.balsa.kv.server.route.SimClerk;
+import io.balsa.kv.server.route.SimStore;
 import io.balsa.raft.testkit.LabGroup.Fork;
 import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.linearizability.History;
@@ -96,8 +96,8 @@ final class KvTester {
     /** What the labs look at when clients have come to an end: no server's log has grown far beyond the limit. */
     void requireSmallLogs() {
         for (int server = 0; server < store.lab().size() && maxRaftState >= 0; server++) {
-            requireAtMost((long) STATE_FACTOR * Math.max(SMALLEST_BOUNDED_STATE, maxRaftState),
-                store.lab().raftStateBytes(server), "bytes of Raft state on n" + server);
+            requireAtMost((double) STATE_FACTOR * Math.max(SMALLEST_BOUNDED_STATE, maxRaftState),
+                (double) store.lab().raftStateBytes(server), "bytes of Raft state on n" + server);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.kv.labs;
 
-import io.balsa.kv.server.SimStore;
+import io.balsa.kv.server.route.SimStore;
 import io.balsa.raft.testkit.SimLab;
 import io.balsa.raft.testkit.checks.Violation;
 
@@ -80,7 +80,7 @@ final class SnapshotStoreLab {
         for (int server = 0; server < tester.store().lab().size(); server++) {
             requireSnapshot(tester, server);
             KvTester.requireAtMost(LARGEST_SNAPSHOT_BYTES,
-                tester.store().lab().snapshots(server).newest().orElseThrow().length(),
+                (double) tester.store().lab().snapshots(server).newest().orElseThrow().length(),
                 "bytes in the snapshot of n" + server);
         }
         KvTester.requireAtMost(SIZE_LIMIT_MS, tester.nowMs() - start, "ms for " + 4 * ROUNDS + " operations");

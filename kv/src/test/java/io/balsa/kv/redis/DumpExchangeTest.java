@@ -43,4 +43,23 @@ class DumpExchangeTest {
         }
         Files.write(Path.of("target", "dumps.txt"), recording);
     }
+
+    @Test
+    void streamsMoveBothWaysWithTheirLastIds(@TempDir(factory = MemoryDir.class) Path dir) throws IOException {
+        try (Server redis = Server.redis(dir); Server balsa = Server.balsa(dir)) {
+            // Redis checks every byte of a payload only when it is told to.
+            redis.ask("CONFIG", "SET", "sanitize-dump-payload", "yes");
+            redis.pipeline(SampleKeys.streams());
+            for (final String key : SampleKeys.streams().stream().map(words -> words.get(1)).distinct().toList()) {
+                redis.ask("COPY", key, "original", "REPLACE");
+                assertEquals("OK", redis.ask("MIGRATE", "127.0.0.1", balsa.port(), key, "0", "60000", "COPY").text());
+                redis.assertHasTheSame(balsa, key);
+                assertEquals("OK", redis.ask("RESTORE", key, "0", balsa.ask("DUMP", key).text(), "REPLACE").text());
+                assertEquals(redis.ask("XREVRANGE", "original", "+", "-"), redis.ask("XREVRANGE", key, "+", "-"));
+                final Reply next = redis.ask("XADD", "original", "900-*", "a", "b");
+                assertEquals(next, redis.ask("XADD", key, "900-*", "a", "b"));
+                assertEquals(next, balsa.ask("XADD", key, "900-*", "a", "b"));
+            }
+        }
+    }
 }

@@ -93,10 +93,14 @@ class SameAsRedisTest {
     }
 
     private static boolean blocks(List<String> words) {
-        return CommandTable.find(words.getFirst()).has(BLOCKS);
+        return CommandTable.find(words.getFirst()).has(BLOCKS)
+            && (!words.getFirst().equals("XREAD") || words.contains("BLOCK"));
     }
 
     private static boolean waitsBriefly(List<String> words) {
+        if (words.getFirst().equals("XREAD")) {
+            return words.get(words.indexOf("BLOCK") + 1).equals("10");
+        }
         return (words.getFirst().endsWith("MPOP") ? words.get(1) : words.getLast()).equals("0.01");
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.kv.redis;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,6 +25,23 @@ public final class SampleKeys {
             List.of("ZADD", "zset", "0.1", wide, "inf", "b"), command("RPUSH", "list", ENTRIES.stream()),
             command("RPUSH", "wide-list", Stream.of(63, 64, 125, 126, 300, 4095, 4096, 16_378, 17_000, 1)
                 .map("x"::repeat)));
+    }
+
+    /** Returns commands that make streams of several blocks, with odd entries, with deleted ones, and without any. */
+    public static List<List<String>> streams() {
+        final List<List<String>> commands = new ArrayList<>();
+        for (int i = 1; i <= 250; i++) {
+            commands.add(List.of("XADD", "events", i / 3 + "-" + (1 + i % 3), i % 7 == 0 ? "other" : "n",
+                ENTRIES.get(i % ENTRIES.size())));
+        }
+        for (final int length : List.of(63, 64, 122, 123, 4096, 16_377, 16_378, 16_379)) {
+            commands.add(List.of("XADD", "wide", "900-*", "a", "x".repeat(length), "a", ""));
+        }
+        commands.addAll(List.of(List.of("XADD", "events", "900-7", "a", "b"), List.of("XDEL", "events", "900-7", "2-1"),
+            List.of("XADD", "emptied", "MAXLEN", "0", "900-4294967295", "a", "b"),
+            List.of("XADD", "far", "1-18446744073709551615", "a", "b"),
+            List.of("XADD", "far", "18446744073709551615-3", "a", "b")));
+        return commands;
     }
 
     public static List<String> command(String name, String key, Stream<String> arguments) {

@@ -50,14 +50,14 @@ public final class Server implements AutoCloseable {
         return new Server(port, () -> process.destroyForcibly().onExit().join());
     }
 
-    /** Starts a group of one, and waits until it takes the commands of level 2. */
+    /** Starts a group of one, and waits until it takes all commands. */
     public static Server balsa(Path dir) throws IOException {
         final KvNode node = KvNode.start(KvNode.Options
             .of(0, Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2)), 0, dir.resolve("node")).withBootstrap(true));
         final Server server = new Server(HostPort.parse(node.respAddress()).port(), node::close);
         final long start = System.nanoTime();
-        while (server.ask("TIME").kind() == '-') {
-            assertTrue(Duration.ofNanos(System.nanoTime() - start).toMillis() < PATIENCE_MS, "no level 2");
+        while (server.ask("XLEN", "any").kind() == '-') {
+            assertTrue(Duration.ofNanos(System.nanoTime() - start).toMillis() < PATIENCE_MS, "no level with streams");
         }
         return server;
     }
@@ -92,6 +92,7 @@ public final class Server implements AutoCloseable {
             case "set" -> List.of("SMEMBERS", key);
             case "zset" -> List.of("ZRANGE", key, "0", "-1", "WITHSCORES");
             case "list" -> List.of("LRANGE", key, "0", "-1");
+            case "stream" -> List.of("XRANGE", key, "-", "+");
             default -> fail(key + " is absent");
         };
         for (final List<String> words : List.of(read, List.of("PTTL", key))) {

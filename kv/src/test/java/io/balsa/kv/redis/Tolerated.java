@@ -25,6 +25,8 @@ final class Tolerated {
             case "HSCAN", "SSCAN", "ZSCAN" -> !words.get(2).equals("0");
             // A third argument came with Redis 7.2.
             case "ZRANK", "ZREVRANK" -> words.size() > 3;
+            // The clocks differ, and with ~ Redis trims only whole blocks.
+            case "XADD", "XTRIM" -> words.contains("*") || (words.contains("~") && !words.contains("1000"));
             default -> false;
         };
     }

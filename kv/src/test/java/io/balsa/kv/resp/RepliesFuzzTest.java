@@ -8,8 +8,10 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -29,6 +31,21 @@ import org.junit.jupiter.api.Test;
 /** Reads changed replies, and replies at their limits, as a client or a forwarding node does. */
 @Tag("fuzz")
 class RepliesFuzzTest {
+    @Test
+    void oneLongValueAmongShortOnesTakesNoMemoryForAThousand() throws IOException {
+        final String small = "$1000\r\n" + "a".repeat(1_000) + "\r\n";
+        final String reply = "*1000\r\n" + small + "$40000\r\n" + "b".repeat(40_000) + "\r\n" + small.repeat(998);
+        final ReplyReader reader = new ReplyReader(new ByteArrayInputStream(reply.getBytes(StandardCharsets.US_ASCII)));
+        final LongSummaryStatistics asked = new LongSummaryStatistics();
+        reader.takeMemoryFrom(wanted -> {
+            asked.accept(wanted);
+            return true;
+        });
+        reader.next();
+        reader.close();
+        assertEquals(999 * 1_024 + 40_024, asked.getMax());
+    }
+
     @Test
     void replies() {
         Fuzzer.of("resp-replies", input -> !read(new ByteArrayInputStream(input)).isEmpty())
@@ -50,6 +67,7 @@ class RepliesFuzzTest {
             assertEquals(reply, SnapshotReply.of(((KvReply.Values) reply.words()).values()));
             return true;
         }).refusal(IllegalArgumentException.class).refusal(RaftException.class, "the members of this group")
+            .refusal(RaftException.class, "this group is at level")
             .allocates(64 << 10, 128).run(List.of(Pieces.join(((KvReply.Values) sample).values())), 2_000);
     }
 

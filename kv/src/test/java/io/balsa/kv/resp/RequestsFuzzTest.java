@@ -1,6 +1,7 @@
 package io.balsa.kv.resp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -89,13 +90,23 @@ class RequestsFuzzTest {
 
     @Test
     void aHeaderPastALimitEndsTheConnectionWithoutWaitingForMore() throws ProtocolException {
-        final int words = Limits.ARGUMENTS + Limits.ENVELOPE_WORDS;
+        final int words = 16 << 20;
         assertNull(first("*" + words + "\r\n"));
         assertNull(first("a".repeat(LineBuffer.MAX_BYTES)));
         for (final String begun : List.of("*" + (words + 1) + "\r\n", "a".repeat(LineBuffer.MAX_BYTES + 1),
             "*1\r\n*1\r\n", "*1\r\n$" + ((512 << 20) + 1) + "\r\n")) {
             assertThrows(ProtocolException.class, () -> first(begun));
         }
+    }
+
+    @Test
+    void tooManyArgumentsAreRefusedAndTheNextRequestIsRead() throws ProtocolException {
+        final byte[] sent = bytes("*70001\r\n$3\r\nDEL\r\n" + "$1\r\nk\r\n".repeat(70_000) + "PING\r\n");
+        final RequestReader reader = new RequestReader(new ReadBudget(BUDGET));
+        reader.feed(sent, sent.length);
+        assertEquals(new KvReply.Failure(KvReply.Code.TOOLARGE, "70000 arguments, the limit is " + Limits.ARGUMENTS),
+            reader.next().refusal());
+        assertArrayEquals(bytes("PING"), reader.next().words().getFirst());
     }
 
     private static RawRequest first(String text) throws ProtocolException {

@@ -21,12 +21,16 @@ import java.util.OptionalInt;
 
 import io.balsa.kv.resp.AccessRequest;
 import io.balsa.kv.resp.Request;
+import io.balsa.kv.server.access.Permissions;
+import io.balsa.kv.server.net.Origin;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
 import io.balsa.kv.store.UsersChange;
 import io.balsa.raft.Change;
+import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +75,22 @@ class AclTest {
         assertEquals(entries, nodes.cluster.applied());
         assertEquals(1L, ask(shop, "INCR k"));
         assertEquals("1", ask(reader, "GET k"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void aReaderMayWaitForAStreamAndNotChangeIt(int node) throws IOException {
+        final RespSocket admin = nodes.lock();
+        nodes.cluster.tellTime(1);
+        nodes.cluster.level = Levels.STREAMS;
+        final RespSocket reader = nodes.login(node, "reader");
+        assertEquals(NOAUTH, ask(nodes.client(node), "XREAD BLOCK 0 STREAMS s 0"));
+        for (final String line : List.of("XADD s * a b", "XTRIM s MAXLEN 0", "XDEL s 1-1")) {
+            assertStarts("-NOPERM", ask(reader, line));
+        }
+        reader.add("XREAD", "BLOCK", "0", "STREAMS", "s", "0").send();
+        assertEquals("1-1", ask(admin, "XADD s 1-1 a b"));
+        assertEquals("[[s, [[1-1, [a, b]]]]]", reader.read().toString());
     }
 
     @ParameterizedTest
@@ -166,6 +186,7 @@ class AclTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void aNodeThatLacksTheUsersLetsNothingThrough(boolean hasKey) throws IOException {
         ask(nodes.lock(), "SET k secret");
         nodes.start(FOLLOWER, new KvStateMachine(),
@@ -186,6 +207,7 @@ class AclTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatKnowsItsUsersToBeOutdatedJudgesNoPassword() throws IOException {
         final RespSocket admin = nodes.lock();
         nodes.holdFollowerBack();
@@ -215,7 +237,8 @@ class AclTest {
     @Test
     void usersNeedLevelTwoAndAClusterKey() throws IOException {
         nodes.cluster.level = 1;
-        assertStarts("-ERR the group is at level 1", ask(nodes.client(LEADER), "ACL SETUSER x on"));
+        assertStarts("-ERR a change of users needs level 2, and the group is at level 1",
+            ask(nodes.client(LEADER), "ACL SETUSER x on"));
         nodes.cluster.level = 2;
         nodes.start(LEADER, nodes.cluster.machines.get(LEADER), Protection.NONE, TIMEOUT);
         assertStarts("-ERR users need a cluster key", ask(nodes.client(LEADER), "ACL SETUSER x on"));

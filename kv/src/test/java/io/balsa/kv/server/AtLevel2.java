@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Timeout;
 
 /** Gives a test two nodes of a group at level 2, and a client of each. */
 @Timeout(120)
-abstract class AtLevel2 {
-    static final long START = 1_800_000_000_000L;
+public abstract class AtLevel2 {
+    public static final long START = 1_800_000_000_000L;
     static final HeapShare SHARE = new HeapShare(24 << 20, 64 << 20);
 
-    final FakeCluster cluster = new FakeCluster(Sessions.Bounds.DEFAULT, List.of(SHARE, SHARE));
-    final FakeNodes nodes = new FakeNodes(cluster, Duration.ofSeconds(15));
-    RespSocket leader;
-    RespSocket follower;
+    public final FakeCluster cluster = new FakeCluster(Sessions.Bounds.DEFAULT, List.of(SHARE, SHARE));
+    public final FakeNodes nodes = new FakeNodes(cluster, Duration.ofSeconds(15));
+    public RespSocket leader;
+    public RespSocket follower;
 
     @BeforeEach
     final void connect() throws IOException {
@@ -44,7 +44,7 @@ abstract class AtLevel2 {
     }
 
     /** Sends commands at once, separated by semicolons, and returns the last reply as text. */
-    static String say(RespSocket client, String commands) throws IOException {
+    public static String say(RespSocket client, String commands) throws IOException {
         final String[] lines = commands.split("; ", -1);
         for (final String line : lines) {
             client.add(line.split(" ", -1));

@@ -28,10 +28,12 @@ public final class CuttingProxy implements AutoCloseable {
     /** Has a permit for each reply that was lost. */
     public final Semaphore lost = new Semaphore(0);
     /** Has a permit for each connection that was accepted. */
-    final Semaphore accepted = new Semaphore(0);
-    final AtomicInteger receiptsAsked = new AtomicInteger();
+    public final Semaphore accepted = new Semaphore(0);
+    public final AtomicInteger receiptsAsked = new AtomicInteger();
     /** How long a byte takes, in either direction. */
-    volatile long nanosPerByte;
+    public volatile long nanosPerByte;
+    /** How long each piece of a reply is held back, as by a node with too little processor time. */
+    public volatile long replyDelayNs;
     private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
 
     public CuttingProxy(int target) throws IOException {
@@ -49,7 +51,7 @@ public final class CuttingProxy implements AutoCloseable {
     }
 
     /** Drops all further replies on the present connections in silence, and the requests too unless they arrive. */
-    void forget(boolean requestsArrive) {
+    public void forget(boolean requestsArrive) {
         open.stream().filter(socket -> !requestsArrive || socket.getPort() == target).forEach(forgotten::add);
     }
 
@@ -81,7 +83,7 @@ public final class CuttingProxy implements AutoCloseable {
                 if (forgotten.contains(from)) {
                     continue;
                 }
-                LockSupport.parkNanos(length * nanosPerByte);
+                LockSupport.parkNanos(length * nanosPerByte + (request ? 0 : replyDelayNs));
                 final String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
                 if (request && text.contains("BALSA.DIRECT\r\n")) {
                     receipts.release();

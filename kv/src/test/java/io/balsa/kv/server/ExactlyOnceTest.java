@@ -22,6 +22,8 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
+import io.balsa.kv.server.route.SimClerk;
+import io.balsa.kv.server.route.SimStore;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.testkit.LabGroup;
 import io.balsa.raft.testkit.ParallelSeeds;

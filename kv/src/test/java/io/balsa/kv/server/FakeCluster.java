@@ -3,9 +3,11 @@ package io.balsa.kv.server;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -14,16 +16,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.IntConsumer;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Sessions;
 import io.balsa.raft.Completion;
+import io.balsa.raft.Leadership;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
@@ -61,8 +66,17 @@ public final class FakeCluster implements AutoCloseable {
 
     public final List<KvStateMachine> machines = new ArrayList<>();
     public final Queue<Fate> fates = new ConcurrentLinkedQueue<>();
-    volatile int level = 1;
-    final AtomicInteger offered = new AtomicInteger();
+    public volatile int level = 1;
+    /** Whether the members were made by a version whose groups leave level 1 by themselves. */
+    volatile boolean isNew;
+    /** A member that the others do not hear. */
+    volatile int absent = NOBODY;
+    /** Runs before a member grants a read of its own state; null: only the leader grants reads. */
+    volatile IntConsumer readsAnywhere;
+    /** By member: the level that it knows to be committed, where it lags behind {@link #level}. */
+    final Map<Integer, Integer> lagging = new ConcurrentHashMap<>();
+    volatile Runnable onStatus = () -> {};
+    public final AtomicInteger offered = new AtomicInteger();
     private final AtomicReferenceArray<String> advertised;
     private final ExecutorService loop =
         Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("fake-loop").factory());
@@ -72,16 +86,16 @@ public final class FakeCluster implements AutoCloseable {
     private volatile CountDownLatch gate = new CountDownLatch(0);
     private volatile long applied;
 
-    FakeCluster(int members) {
+    public FakeCluster(int members) {
         this(members, Sessions.Bounds.DEFAULT);
     }
 
-    FakeCluster(int members, Sessions.Bounds bounds) {
+    public FakeCluster(int members, Sessions.Bounds bounds) {
         this(bounds, Collections.nCopies(members, HeapShare.UNLIMITED));
     }
 
     /** @param shares what each member's heap has for the state */
-    FakeCluster(Sessions.Bounds bounds, List<HeapShare> shares) {
+    public FakeCluster(Sessions.Bounds bounds, List<HeapShare> shares) {
         advertised = new AtomicReferenceArray<>(shares.size());
         for (int i = 0; i < shares.size(); i++) {
             machines.add(new KvStateMachine(bounds, shares.get(i)));
@@ -89,7 +103,7 @@ public final class FakeCluster implements AutoCloseable {
         }
     }
 
-    void advertise(int member, String address) {
+    public void advertise(int member, String address) {
         advertised.set(member, address);
     }
 
@@ -107,22 +121,28 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     /** Nothing is applied or answered until the gate is opened. */
-    void shutGate() {
+    public void shutGate() {
         gate = new CountDownLatch(1);
     }
 
-    void openGate() {
+    public void openGate() {
         gate.countDown();
     }
 
     /** Waits until everything offered so far has met its fate. */
-    void awaitIdle() throws InterruptedException, ExecutionException {
+    public void awaitIdle() throws InterruptedException, ExecutionException {
         loop.submit(() -> {}).get();
     }
 
     /** Writes a time into the log, which brings the group to level 2. */
     public void tellTime(long millis) {
         offerTime(millis).join();
+    }
+
+    /** As {@link #tellTime}, at the level that has dates. */
+    public void tellTime(long millis, long date) {
+        CompletableFuture.runAsync(() -> machines.forEach(machine -> machine.onDate(date)), loop).join();
+        tellTime(millis);
     }
 
     CompletableFuture<Void> offerTime(long millis) {
@@ -139,7 +159,7 @@ public final class FakeCluster implements AutoCloseable {
         return applied;
     }
 
-    Replica member(int id) {
+    public Replica member(int id) {
         return new Replica() {
             @Override
             public int offer(DirectBuffer buffer, int offset, int length, Completion<KvReply> completion) {
@@ -167,7 +187,30 @@ public final class FakeCluster implements AutoCloseable {
             }
 
             @Override
+            public int offerRead(Reading reading, ReadCompletion completion) {
+                if (readsAnywhere == null || !reading.equals(Reading.ANYWHERE)) {
+                    return offerRead(completion);
+                }
+                readsAnywhere.accept(id);
+                completion.onReadable(applied);
+                return RaftNode.ACCEPTED;
+            }
+
+            @Override
+            public boolean upgradesByItself() {
+                return isNew;
+            }
+
+            @Override
+            public Leadership leadership() {
+                final int now = leader;
+                return new Leadership(id, 7, now, now == NOBODY ? "" : advertised.get(now),
+                    lagging.getOrDefault(id, level));
+            }
+
+            @Override
             public RaftStatus status() {
+                onStatus.run();
                 return FakeCluster.this.status(id);
             }
 
@@ -251,7 +294,7 @@ public final class FakeCluster implements AutoCloseable {
         final List<RaftStatus.Peer> peers = new ArrayList<>();
         for (int i = 0; i < machines.size(); i++) {
             if (i != id) {
-                peers.add(new RaftStatus.Peer(i, applied, applied + 1, true, true, advertised.get(i)));
+                peers.add(new RaftStatus.Peer(i, applied, applied + 1, i != absent, i != absent, advertised.get(i)));
             }
         }
         return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, 7, leader, applied, applied, applied,

@@ -13,7 +13,7 @@ public final class FakeNodes implements AutoCloseable {
     public final FakeCluster cluster;
     public final List<RespServer> servers = new ArrayList<>();
 
-    FakeNodes(int members, Duration requestDeadline) {
+    public FakeNodes(int members, Duration requestDeadline) {
         this(members, requestDeadline, Sessions.Bounds.DEFAULT);
     }
 
@@ -21,7 +21,7 @@ public final class FakeNodes implements AutoCloseable {
         this(new FakeCluster(members, bounds), requestDeadline);
     }
 
-    FakeNodes(FakeCluster cluster, Duration requestDeadline) {
+    public FakeNodes(FakeCluster cluster, Duration requestDeadline) {
         this.cluster = cluster;
         for (int i = 0; i < cluster.machines.size(); i++) {
             final RespServer server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),

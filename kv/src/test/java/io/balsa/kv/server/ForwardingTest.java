@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 /** Requests at a node that does not lead, and leaders that change. */
 @Timeout(60)
 class ForwardingTest {
-    private final FakeNodes nodes = new FakeNodes(3, Duration.ofSeconds(2));
+    final FakeNodes nodes = new FakeNodes(3, Duration.ofSeconds(2));
 
     @AfterEach
     void stop() {

@@ -19,19 +19,19 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.KvStateMachine;
 
 /** Runs two protected servers around a {@link FakeCluster} of level 2, and closes the clients that it made. */
-final class GuardedNodes implements AutoCloseable {
+public final class GuardedNodes implements AutoCloseable {
     static final ClusterKey KEY = ClusterKey.generate();
-    static final Protection.Costs CHEAP = new Protection.Costs(10, Duration.ZERO, Duration.ofMinutes(1));
-    static final Duration TIMEOUT = Duration.ofSeconds(20);
+    public static final Protection.Costs CHEAP = new Protection.Costs(10, Duration.ZERO, Duration.ofMinutes(1));
+    public static final Duration TIMEOUT = Duration.ofSeconds(20);
     static final int PLACES = 32;
-    static final int LEADER = 0;
-    static final int FOLLOWER = 1;
+    public static final int LEADER = 0;
+    public static final int FOLLOWER = 1;
 
-    final FakeCluster cluster = new FakeCluster(2);
+    public final FakeCluster cluster = new FakeCluster(2);
     private final Map<Integer, RespServer> servers = new HashMap<>();
     private final List<RespSocket> clients = new ArrayList<>();
 
-    GuardedNodes(Protection protection) {
+    public GuardedNodes(Protection protection) {
         cluster.level = 2;
         final List<ServerSocket> ports = List.of(bind(LEADER), bind(FOLLOWER)); // before a server caches a status
         for (final int id : List.of(LEADER, FOLLOWER)) {
@@ -45,7 +45,7 @@ final class GuardedNodes implements AutoCloseable {
         return port;
     }
 
-    static Protection keyed(Protection.Costs costs) {
+    public static Protection keyed(Protection.Costs costs) {
         return new Protection(Optional.empty(), false, Optional.of(KEY), Protection.ASK_LEADER, costs);
     }
 
@@ -62,7 +62,7 @@ final class GuardedNodes implements AutoCloseable {
     }
 
     /** Keeps all later entries from the state that the follower's server reads. */
-    void holdFollowerBack() throws IOException {
+    public void holdFollowerBack() throws IOException {
         final ByteArrayOutputStream state = new ByteArrayOutputStream();
         cluster.machines.get(FOLLOWER).freeze().orElseThrow().writeTo(state);
         final KvStateMachine copy = new KvStateMachine();
@@ -78,19 +78,19 @@ final class GuardedNodes implements AutoCloseable {
         return "127.0.0.1:" + port(id);
     }
 
-    RespSocket client(int id) throws IOException {
+    public RespSocket client(int id) throws IOException {
         clients.add(new RespSocket(port(id)));
         return clients.getLast();
     }
 
-    RespSocket login(int id, String user) throws IOException {
+    public RespSocket login(int id, String user) throws IOException {
         final RespSocket client = client(id);
         assertEquals("+OK", client.ask("AUTH", user, user + "-secret"));
         return client;
     }
 
     /** Makes the users admin, shop and reader, and switches the default user off. Returns the admin. */
-    RespSocket lock() throws IOException {
+    public RespSocket lock() throws IOException {
         assertEquals("+OK", ask(client(FOLLOWER), "ACL SETUSER admin on >admin-secret ~* +@all"));
         final RespSocket admin = login(LEADER, "admin");
         for (final String rules : List.of("shop on >shop-secret ~* +@read +@write",
@@ -100,11 +100,11 @@ final class GuardedNodes implements AutoCloseable {
         return admin;
     }
 
-    static Object ask(RespSocket client, String line) throws IOException {
+    public static Object ask(RespSocket client, String line) throws IOException {
         return client.ask(line.split(" "));
     }
 
-    static void assertStarts(String start, Object reply) {
+    public static void assertStarts(String start, Object reply) {
         assertTrue(reply.toString().startsWith(start), () -> "expected " + start + "..., got " + reply);
     }
 

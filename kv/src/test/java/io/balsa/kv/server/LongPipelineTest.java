@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.resp.HostPort;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -57,6 +58,7 @@ class LongPipelineTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientThatLeavesTooLongAPipelineBehindABlockedRequestLosesItsPlace() throws IOException {
         try (RespServer server = start(Duration.ofSeconds(1), 2 << 20);
              RespSocket other = new RespSocket(server.port())) {

@@ -19,6 +19,7 @@ import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -463,6 +464,7 @@ class RespServerTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotOfAStateThatHasNotComeFarEnoughIsNotTaken() throws IOException {
         assertEquals("-UNAVAILABLE node 0 has applied no entry yet, so it cannot take a snapshot; ask another "
             + "node, or later", client.ask("BALSA.SNAPSHOT", "0"));
@@ -492,7 +494,7 @@ class RespServerTest {
             + "\"misdirected\":0},\"checkIndex\":0,\"stateHash\":\"0\",\"agreedIndex\":0,\"mismatch\":null,"
             + "\"slowApplies\":0,\"slowestApplyMs\":0,\"stages\":[],"
             + "\"level\":1,\"membersIndex\":0,\"changing\":false,\"members\":[],\"removed\":false,"
-            + "\"failure\":null}",
+            + "\"failure\":null,\"hindrances\":[]}",
             client.ask("BALSA.STATUS"));
     }
 
@@ -541,6 +543,7 @@ class RespServerTest {
     }
 
     @Test
+    @Tag("slow")
     void aReaderThatDoesNotReadIsNotListenedTo() throws Exception {
         final int pairs = 3_000;
         client.ask("SET", "k", "v".repeat(64 << 10));

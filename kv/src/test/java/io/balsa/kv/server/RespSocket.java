@@ -38,7 +38,7 @@ public final class RespSocket implements AutoCloseable {
         return this;
     }
 
-    RespSocket raw(String text) {
+    public RespSocket raw(String text) {
         unsent.writeBytes(text.getBytes(StandardCharsets.UTF_8));
         return this;
     }
@@ -61,7 +61,7 @@ public final class RespSocket implements AutoCloseable {
         return all;
     }
 
-    Object read() throws IOException {
+    public Object read() throws IOException {
         final String line = line();
         if (line == null) {
             return "closed";

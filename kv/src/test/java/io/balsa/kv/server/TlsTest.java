@@ -111,6 +111,23 @@ class TlsTest {
     }
 
     @Test
+    void anExpiredCertificateIsNamedToClientsAndProbesUntilItIsRenewed() throws Exception {
+        final TlsContext.Identity old = authority.issue("old", Certificates.newKeys("EC"), "210101000000Z");
+        final Protection protection = new Protection(Optional.of(context(old)), true, Optional.of(KEY), 0, CHEAP);
+        try (RespServer server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
+            nodes.cluster.member(LEADER), nodes.cluster.machines.get(LEADER), RespServer.Settings.DEFAULT,
+            protection)) {
+            final String address = "127.0.0.1:" + server.port();
+            assertDenied("it has expired: renew it", address, trusted);
+            assertEquals(Optional.of("the certificate has expired or is not valid yet"), server.unreadiness());
+
+            authority.issue("old");
+            assertEquals(1, increment(address, trusted));
+            assertEquals(Optional.empty(), server.unreadiness());
+        }
+    }
+
+    @Test
     void changedFilesAreUsedOnceTheyFitTogether() throws Exception {
         try (RespSocket before = new RespSocket(secured(plain(LEADER)))) {
             final TlsContext.Identity renewed = authority.issue("renewed");

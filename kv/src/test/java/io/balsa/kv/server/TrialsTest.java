@@ -158,6 +158,16 @@ final class TrialsTest extends AtLevel2 {
         assertEquals(1L, eval(ADD));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {"'select', 0|+OK", "'select', 1|-ERR DB index",
+        "'ping'|+PONG", "'ping', 'text'|text", "'echo', 'text'|text", "'info', 'server'|# Server",
+        "'pubsub', 'numsub', 'a'|[a, 0]", "'multi'|-ERR This Redis command is not allowed",
+        "'client', 'list'|-ERR This Redis command is not allowed",
+        "'xgroup'|-ERR Unknown Redis command called from script: 'XGROUP'"})
+    void aScriptAsksTheNodeAndLearnsWhatIsMissing(String words, String reply) throws IOException {
+        assertBegins(reply, eval("return redis.call(" + words + ")"));
+    }
+
     @Test
     void aChainOfCopiesCannotOutgrowTheHeap() throws IOException {
         say(follower, "SETRANGE 0 1000000 v; "

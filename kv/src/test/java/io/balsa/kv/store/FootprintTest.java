@@ -7,14 +7,17 @@ import java.util.Random;
 
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.RandomWords;
+import io.balsa.kv.data.ElementTable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FootprintTest {
     /** A command that grows the state unannounced passes the gate of a full store, and stops every member. */
     @Test
     void noCommandGrowsTheStateByMoreThanItsEstimate() {
         final RandomWords source = new RandomWords(new Random(1));
-        KvView view = KvView.EMPTY.at(1_800_000_000_000L);
+        KvView view = KvView.EMPTY.at(new Moment(1_800_000_000_000L, 0));
         int grown = 0;
         for (int i = 0; i < 30_000; i++) {
             final List<String> words = source.next();
@@ -23,11 +26,30 @@ final class FootprintTest {
                 final Draft draft = Draft.aside(view, i);
                 new Execution(draft).run(command);
                 final long growth = draft.view().heapBytes() - view.heapBytes();
-                assertTrue(command.runsAtLeader() || growth <= Footprint.growth(view, command), words::toString);
+                assertTrue(command.runsAtLeader() || growth <= estimate(view, command), words::toString);
                 grown += growth > 0 ? 1 : 0;
                 view = draft.view();
             }
         }
         assertTrue(grown > 1_000, "only " + grown + " commands added anything");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HSET k # v", "SADD k #", "ZADD k 1 #", "BALSA.IF none 0 ZINCRBY k 1 #"})
+    void theEstimateCoversATableThatOutgrowsItsPacking(String form) {
+        KvView view = KvView.EMPTY.at(new Moment(1_800_000_000_000L, 0));
+        for (int i = 0; i < 2 * ElementTable.PACKED_ELEMENTS; i++) {
+            for (final String name : List.of("long".repeat(20), "n" + i)) {
+                final Command command = Command.call(RandomWords.bytes(List.of(form.replace("#", name).split(" "))));
+                final Draft draft = Draft.aside(view, i);
+                new Execution(draft).run(command);
+                assertTrue(draft.view().heapBytes() - view.heapBytes() <= estimate(view, command), name);
+                view = name.startsWith("long") ? view : draft.view();
+            }
+        }
+    }
+
+    private static long estimate(KvView view, Command command) {
+        return Footprint.growth(view, command) + Footprint.unpacking(view, command);
     }
 }

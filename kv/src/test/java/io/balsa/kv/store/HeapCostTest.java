@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ final class HeapCostTest {
     @Timeout(30)
     @CsvSource({"-XX:+UseG1GC,40,1", "-XX:+UseG1GC,30000,2", "-XX:+UseG1GC,1048576,3", "-XX:+UseSerialGC,1048576,4",
         "-XX:-UseCompressedOops,40,5"})
+    @Tag("slow")
     void theEstimateIsWithinSomePercentOfTheHeap(String option, int longestValue, long seed) throws Exception {
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx512m", "-XX:TieredStopAtLevel=1", option, "-cp", System.getProperty("java.class.path"),

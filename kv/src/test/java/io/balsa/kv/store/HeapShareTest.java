@@ -2,6 +2,7 @@ package io.balsa.kv.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -124,6 +125,42 @@ final class HeapShareTest {
         assertTrue(assertThrows(StorageException.class, () -> written.writeTo(disk)).getMessage().contains("-Xmx"));
         assertTrue(writer.machine.heapBytes() < before + KIB, "what it kept alive is free");
         writer.machine.freeze().orElseThrow().writeTo(new ByteArrayOutputStream());
+    }
+
+    @Test
+    void aSnapshotGivesWayToTheMemoryThatClientsHold() {
+        writer.set("k", 10 * KIB);
+        final StateMachine.View written = writer.machine.freeze().orElseThrow();
+        writer.machine.shareHeapWith(() -> 85 * KIB);
+        writer.set("k", 10 * KIB);
+        assertFalse(written.canWait(), "the node must learn it at once");
+        assertThrows(StorageException.class, () -> written.writeTo(OutputStream.nullOutputStream()));
+    }
+
+    @Test
+    void aSnapshotEndsItsWaitWhileMostOfTheRoomIsLeft() throws IOException {
+        for (int i = 0; i < 30; i++) {
+            writer.set("k" + i, KIB);
+        }
+        final StateMachine.View waiting = writer.machine.freeze().orElseThrow();
+        final long room = SMALL.growth() - writer.machine.heapBytes();
+        int replaced = 0;
+        while (replaced < 30 && waiting.canWait()) {
+            writer.set("k" + replaced++, KIB);
+        }
+        assertTrue(replaced > 1, "one small change ends no wait");
+        assertTrue(SMALL.growth() - writer.machine.heapBytes() > room * 3 / 4, "replaced: " + replaced);
+        waiting.writeTo(OutputStream.nullOutputStream());
+    }
+
+    @Test
+    void aSnapshotThatIsReleasedUnwrittenTakesNothing() {
+        writer.set("k", 10 * KIB);
+        final StateMachine.View dropped = writer.machine.freeze().orElseThrow();
+        final long before = writer.machine.heapBytes();
+        writer.set("k", 10 * KIB);
+        dropped.release();
+        assertEquals(before, writer.machine.heapBytes());
     }
 
     @Test

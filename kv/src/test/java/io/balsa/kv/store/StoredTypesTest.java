@@ -30,13 +30,17 @@ import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.RandomWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.ValueType;
+import io.balsa.raft.spi.Levels;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Replays a recorded log of level 2. Members of different versions execute the same entries, so replies, digests, the
- * order of elements and even the choice of SPOP are stored format: a change to them needs a new level.
+ * Replays a recorded log for each level that has added commands. Members of different versions execute the same
+ * entries, so replies, digests, the order of elements and even the choice of SPOP are stored format: a change to them
+ * needs a new level.
  *
  * <p>A line holds, between tabs: the command in words, its entry, its reply, and the state hash after it. Each entry
  * follows a time entry. One line holds a snapshot instead.
@@ -49,17 +53,19 @@ class StoredTypesTest {
 
     private final KvStateMachine machine = new KvStateMachine();
 
-    @Test
-    void theRecordedLogGivesTheRecordedRepliesAndStates() throws IOException {
-        replay(lines(), 0);
+    @ParameterizedTest
+    @ValueSource(ints = {Levels.STORE_TYPES, Levels.STREAMS})
+    void theRecordedLogGivesTheRecordedRepliesAndStates(int level) throws IOException {
+        replay(lines(level), 0);
     }
 
-    @Test
-    void theRecordedSnapshotHoldsAllTypesAndGoesOnAlike() throws IOException {
-        final List<String> lines = lines();
+    @ParameterizedTest
+    @ValueSource(ints = {Levels.STORE_TYPES, Levels.STREAMS})
+    void theRecordedSnapshotHoldsAllTypesAndGoesOnAlike(int level) throws IOException {
+        final List<String> lines = lines(level);
         machine.restore(new ByteArrayInputStream(
             Base64.getDecoder().decode(lines.get(SNAPSHOT_LINE).substring(SNAPSHOT.length()))));
-        assertEquals(EnumSet.allOf(ValueType.class),
+        assertEquals(EnumSet.range(ValueType.STRING, level < Levels.STREAMS ? ValueType.LIST : ValueType.STREAM),
             machine.view().map().values().stream().map(item -> item.value().type()).collect(Collectors.toSet()));
         assertFalse(machine.view().expiries().isEmpty());
         replay(lines, SNAPSHOT_LINE);
@@ -67,7 +73,7 @@ class StoredTypesTest {
 
     @Test
     void everyCommandIsRecorded() throws IOException {
-        assertEquals(Set.of(), missingIn(lines()));
+        assertEquals(Set.of(), missingIn(lines(Levels.STREAMS)));
     }
 
     private static Set<String> missingIn(List<String> lines) {
@@ -77,8 +83,12 @@ class StoredTypesTest {
         return missing;
     }
 
-    private static List<String> lines() throws IOException {
-        try (InputStream in = new GZIPInputStream(StoredTypesTest.class.getResourceAsStream("/level2/log.txt.gz"))) {
+    private static List<String> lines(int level) throws IOException {
+        return lines("/level" + level + "/log.txt.gz");
+    }
+
+    private static List<String> lines(String resource) throws IOException {
+        try (InputStream in = new GZIPInputStream(StoredTypesTest.class.getResourceAsStream(resource))) {
             return new String(in.readAllBytes(), US_ASCII).lines().toList();
         }
     }
@@ -154,7 +164,8 @@ class StoredTypesTest {
 
     private Command logged(Command command, int line) {
         return !command.runsAtLeader() ? command
-            : new Trial(machine.view().at(START + 7L * line), null, new Trial.Bounds(Long.MAX_VALUE, () -> false), 0)
+            : new Trial(machine.view().at(new Moment(START + 7L * line, 0)), null,
+                new Trial.Bounds(Long.MAX_VALUE, Levels.newest(), () -> false), 0)
                 .effectsOf(command, Long.MAX_VALUE);
     }
 }

@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public interface Disk {
     /** File systems that never write over what a file holds. */
-    Set<String> COPYING = Set.of("btrfs", "zfs", "bcachefs", "f2fs", "nilfs2");
+    Set<String> COPYING = Set.of("btrfs", "zfs", "bcachefs", "f2fs", "nilfs2", "apfs");
 
     void force(FileChannel channel, boolean metaData) throws IOException;
 

@@ -53,7 +53,7 @@ final class Child {
 
     /** What the process does: a turn for each line that it is sent. */
     static void serve(Row row, Path directory) throws Exception {
-        final Path input = directory.resolve(row.zipf() ? "zipf" : "even");
+        final Path input = row.text().in(directory);
         final Path scratch = Files.createDirectories(directory.resolve("scratch-" + ProcessHandle.current().pid()));
         final BufferedReader turns = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         while (GO.equals(turns.readLine())) {
@@ -67,7 +67,7 @@ final class Child {
         System.exit(0);
     }
 
-    private static void remove(Path directory) throws IOException {
+    static void remove(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (final Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
                 Files.deleteIfExists(file);

@@ -4,7 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 
 /** The comparison for machines and for eyes. */
 final class Report {
@@ -21,6 +25,8 @@ final class Report {
 
     private static final List<Pair> PAIRS = List.of(
         new Pair(Rows.STRINGS, Rows.SPARK, 1.5),
+        new Pair(Rows.SMALL_BYTES, Rows.SMALL_SPARK, 1),
+        new Pair(Rows.SMALL_TYPED, Rows.SMALL_SPARK, 1),
         new Pair(Rows.TYPED, Rows.STREAMS, 1),
         new Pair(Rows.IN_MEMORY, Rows.DUCK_DB, 1));
 
@@ -40,15 +46,33 @@ final class Report {
     }
 
     static String json(List<Result> results, long bytes) {
-        final String rows = results.stream().map(result -> String.format(Locale.ROOT,
-            "    {\"row\": \"%s\", \"balsa\": %b, \"heap\": \"%s\", \"median\": %.1f, \"min\": %.1f, \"max\": %.1f, "
-                + "\"runs\": %d, \"goal\": %d, \"counted\": \"%s\"}", result.row().name(), result.row().ours(),
-            result.row().heap(), result.median(), result.least(), result.greatest(), result.runs(),
-            result.row().goal(), result.answer())).collect(Collectors.joining(",\n"));
-        return String.format(Locale.ROOT, "{%n  \"unit\": \"MB/s\", \"bytes\": %d, \"processors\": %d, "
-                + "\"java\": \"%s\",%n  \"rows\": [%n%s%n  ],%n  \"ratios\": [%s]%n}%n", bytes,
-            Runtime.getRuntime().availableProcessors(), Runtime.version(), rows,
-            ratios(results).stream().map(line -> "\"" + line + "\"").collect(Collectors.joining(", ")));
+        final JsonArray rows = new JsonArray();
+        for (final Result result : results) {
+            final JsonObject row = new JsonObject();
+            row.addProperty("row", result.row().name());
+            row.addProperty("balsa", result.row().ours());
+            row.addProperty("heap", result.row().heap());
+            row.addProperty("median", tenths(result.median()));
+            row.addProperty("min", tenths(result.least()));
+            row.addProperty("max", tenths(result.greatest()));
+            row.addProperty("runs", result.runs());
+            row.addProperty("goal", result.row().goal());
+            row.addProperty("counted", result.answer());
+            rows.add(row);
+        }
+        final Gson gson = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+        final JsonObject json = new JsonObject();
+        json.addProperty("unit", "MB/s");
+        json.addProperty("bytes", bytes);
+        json.addProperty("processors", Runtime.getRuntime().availableProcessors());
+        json.addProperty("java", Runtime.version().toString());
+        json.add("rows", rows);
+        json.add("ratios", gson.toJsonTree(ratios(results)));
+        return gson.toJson(json) + '\n';
+    }
+
+    private static double tenths(double value) {
+        return Math.round(value * 10) / 10.0;
     }
 
     static String svg(List<Result> results) {

@@ -46,7 +46,7 @@ final class Result {
     }
 
     String line() {
-        return String.format(Locale.ROOT, "%-26s %8.1f %8.1f %8.1f %5d %6s %18s", row.name(), median(), least(),
+        return String.format(Locale.ROOT, "%-28s %8.1f %8.1f %8.1f %5d %6s %18s", row.name(), median(), least(),
             greatest(), runs(), row.goal() == 0 ? "-" : Integer.toString(row.goal()), answer);
     }
 }

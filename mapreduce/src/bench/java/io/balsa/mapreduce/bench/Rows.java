@@ -20,28 +20,38 @@ final class Rows {
     static final String STREAMS = "parallel streams";
     static final String DUCK_DB = "DuckDB";
     static final String SPARK = "Spark local[2], strings";
+    static final String SMALL_BYTES = "small files, bytes";
+    static final String SMALL_TYPED = "small files, typed";
+    static final String SMALL_SPARK = "small files, Spark local[2]";
 
     private static final String OURS = "256m";
     private static final String THEIRS = "2g";
     private static final int REDUCES = 10;
+    private static final int MANY_REDUCES = 100;
     private static final Map<String, String> SPACES = Map.of("words", "spaces");
 
     static final List<Row> ALL = List.of(
-        new Row(IN_MEMORY, true, true, 300, OURS, 8, 9, Rows::inMemory),
-        new Row("bytes, files", true, true, 170, OURS, 5, 9,
+        new Row(IN_MEMORY, true, Text.ZIPF, 300, OURS, 8, 9, Rows::inMemory),
+        new Row("bytes, files", true, Text.ZIPF, 170, OURS, 5, 9,
             (in, out) -> files(new WordCount().define(SPACES), in, out)),
-        new Row(TYPED, true, true, 100, OURS, 3, 7,
+        new Row(TYPED, true, Text.ZIPF, 100, OURS, 3, 7,
             (in, out) -> files(new TypedWordCount().define(Map.of()), in, out)),
-        new Row(STRINGS, true, true, 50, OURS, 2, 4,
+        new Row(STRINGS, true, Text.ZIPF, 50, OURS, 2, 4,
             (in, out) -> files(Job.named("strings").mapper(LabWordCount.Count.class).combiner(LabWordCount.Sum.class)
                 .reducer(LabWordCount.Sum.class), in, out)),
-        new Row("bytes, files, 8 M words", true, false, 45, OURS, 1, 3,
+        new Row("bytes, files, 8 M words", true, Text.EVEN, 45, OURS, 1, 3,
             (in, out) -> files(new WordCount().define(SPACES), in, out)),
-        new Row("HashMap, one thread", false, true, 0, THEIRS, 1, 3, Rivals::hashMap),
-        new Row(STREAMS, false, true, 0, THEIRS, 2, 5, Rivals::parallelStreams),
-        new Row("sort | uniq -c", false, true, 0, THEIRS, 0, 2, Rivals::sortUniq),
-        new Row(DUCK_DB, false, true, 0, THEIRS, 2, 9, Rivals::duckDb),
-        new Row(SPARK, false, true, 0, THEIRS, 1, 3, SparkRival::count));
+        new Row("HashMap, one thread", false, Text.ZIPF, 0, THEIRS, 1, 3, Rivals::hashMap),
+        new Row(STREAMS, false, Text.ZIPF, 0, THEIRS, 2, 5, Rivals::parallelStreams),
+        new Row("sort | uniq -c", false, Text.ZIPF, 0, THEIRS, 0, 2, Rivals::sortUniq),
+        new Row(DUCK_DB, false, Text.ZIPF, 0, THEIRS, 2, 9, Rivals::duckDb),
+        new Row(SPARK, false, Text.ZIPF, 0, THEIRS, 1, 3, SparkRival::count),
+        new Row(SMALL_BYTES, true, Text.SMALL, 0, OURS, 1, 5,
+            (in, out) -> files(new WordCount().define(SPACES), in, out, MANY_REDUCES)),
+        new Row(SMALL_TYPED, true, Text.SMALL, 0, OURS, 1, 3,
+            (in, out) -> files(new TypedWordCount().define(Map.of()), in, out, MANY_REDUCES)),
+        new Row(SMALL_SPARK, false, Text.SMALL, 0, THEIRS, 1, 3,
+            (in, out) -> SparkRival.countSmallFiles(in, out, MANY_REDUCES)));
 
     private Rows() {
     }
@@ -54,8 +64,12 @@ final class Rows {
     }
 
     private static Row.Check files(Job job, Path input, Path scratch) throws Exception {
+        return files(job, input, scratch, REDUCES);
+    }
+
+    private static Row.Check files(Job job, Path input, Path scratch, int reduces) throws Exception {
         final List<Path> outputs =
-            MapReduce.run(job.input(input + "/*.txt").reduces(REDUCES).output(scratch)).outputs();
+            MapReduce.run(job.input(input + "/*.txt").reduces(reduces).output(scratch)).outputs();
         return () -> {
             final Tally lines = new Tally();
             for (final Path file : outputs) {

@@ -11,7 +11,8 @@ import java.util.List;
  * Counts words in many ways, each in a process of its own, in turns, and writes what they took: a table to the standard
  * output, {@code speed.json} and {@code speed.svg} into the directory of the property {@code balsa.bench.dir}. In
  * turns, since a machine is not equally fast all the time: what disturbs one row for a while disturbs the others too.
- * Arguments: parts of the names of the rows to run, all if there are none.
+ * Arguments: parts of the names of the rows to run, all if there are none. The rows of small files take minutes, so
+ * they run only when their names begin with an argument, such as {@code small}.
  */
 public final class SpeedBenchmark {
     static final String ROW = "--row";
@@ -31,16 +32,15 @@ public final class SpeedBenchmark {
             Child.serve(Rows.ALL.get(Integer.parseInt(args[1])), directory);
             return;
         }
-        ZipfText.make(directory.resolve("zipf"), true, BYTES);
-        ZipfText.make(directory.resolve("even"), false, BYTES);
         new SpeedBenchmark(directory).run(args);
     }
 
     private void run(String[] names) throws Exception {
         try {
             for (int row = 0; row < Rows.ALL.size(); row++) {
-                final String name = Rows.ALL.get(row).name();
-                if (names.length == 0 || Arrays.stream(names).anyMatch(name::contains)) {
+                final Text text = Rows.ALL.get(row).text();
+                if (isAskedFor(Rows.ALL.get(row), names)) {
+                    ZipfText.make(text.in(directory), text, BYTES);
                     results.add(new Result(Rows.ALL.get(row)));
                     children.add(new Child(row, directory));
                 }
@@ -52,16 +52,23 @@ public final class SpeedBenchmark {
                 child.close();
             }
         }
-        System.out.printf("%-26s %8s %8s %8s %5s %6s %18s%n", "MB/s", "median", "min", "max", "runs", "goal",
+        System.out.printf("%-28s %8s %8s %8s %5s %6s %18s%n", "MB/s", "median", "min", "max", "runs", "goal",
             "distinct/words");
         results.forEach(result -> System.out.println(result.line()));
         Report.ratios(results).forEach(System.out::println);
         Files.writeString(directory.resolve("speed.json"), Report.json(results, BYTES));
         Files.writeString(directory.resolve("speed.svg"), Report.svg(results));
-        results.stream().filter(result -> result.row().zipf()).map(Result::answer).distinct().skip(1).findAny()
-            .ifPresent(other -> {
+        for (final Text text : Text.values()) {
+            if (results.stream().filter(result -> result.row().text() == text).map(Result::answer).distinct()
+                .count() > 1) {
                 throw new IllegalStateException("the rows do not agree on what was counted");
-            });
+            }
+        }
+    }
+
+    private static boolean isAskedFor(Row row, String[] names) {
+        return row.text() == Text.SMALL ? Arrays.stream(names).anyMatch(row.name()::startsWith)
+            : names.length == 0 || Arrays.stream(names).anyMatch(row.name()::contains);
     }
 
     private void warm() throws IOException {

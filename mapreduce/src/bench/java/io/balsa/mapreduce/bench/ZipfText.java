@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
  */
 final class ZipfText {
     private static final int FILES = 8;
+    private static final int SMALL_FILE = 1000;
     private static final int ZIPF_WORDS = 200_000;
     private static final int EVEN_WORDS = 8_000_000;
     private static final int WORDS_A_LINE = 12;
@@ -21,14 +22,17 @@ final class ZipfText {
     }
 
     /** Makes the files in {@code directory} unless they are there, as long as they should be. */
-    static void make(Path directory, boolean zipf, long bytes) throws IOException {
+    static void make(Path directory, Text text, long bytes) throws IOException {
+        final boolean zipf = text != Text.EVEN;
+        final long files = text == Text.SMALL ? Math.max(1, bytes / SMALL_FILE) : FILES;
         final Path done = directory.resolve(".done");
         if (!Files.exists(done) || !Files.readString(done).equals(Long.toString(bytes))) {
+            Child.remove(Files.createDirectories(directory));
             Files.createDirectories(directory);
             final byte[][] words = words(zipf ? ZIPF_WORDS : EVEN_WORDS);
             final double[] cumulative = zipf ? cumulative(words.length) : new double[0];
-            for (int file = 0; file < FILES; file++) {
-                write(directory.resolve("text" + file + ".txt"), words, cumulative, bytes / FILES, file);
+            for (int file = 0; file < files; file++) {
+                write(directory.resolve("text" + file + ".txt"), words, cumulative, bytes / files, file);
             }
             Files.writeString(done, Long.toString(bytes));
         }
@@ -60,7 +64,7 @@ final class ZipfText {
     private static void write(Path path, byte[][] words, double[] cumulative, long bytes, int seed)
         throws IOException {
         final SplittableRandom random = new SplittableRandom(1_000 + seed);
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(path), 1 << 16)) {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(path))) {
             long written = 0;
             while (written < bytes) {
                 final byte[] word = words[cumulative.length == 0 ? random.nextInt(words.length)

@@ -2,16 +2,37 @@ package io.balsa.mapreduce.cli;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.logging.Logger;
 
+import io.balsa.aeron.ClusterKey;
+import io.balsa.cli.Admission;
+import io.balsa.cli.ClusterKeyOptions;
+import io.balsa.cli.ClusterWait;
+import io.balsa.cli.LogWriterOption;
+import io.balsa.cli.MemberOptions;
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.Group;
+import io.balsa.cli.group.Newcomer;
+import io.balsa.cli.group.OptionNames;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
+import io.balsa.mapreduce.wire.CoordinatorUnavailable;
+import io.balsa.mapreduce.wire.RemoteCoordination;
+import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MonitorServer;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
+import io.balsa.node.GroupMembers;
+import io.balsa.raft.Change;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,13 +42,15 @@ import picocli.CommandLine.Option;
 final class CoordinatorCommand implements Callable<Integer> {
     private static final long LOOK_MS = 100;
 
-    @Option(names = "--id", defaultValue = "0", paramLabel = "N", description = "this coordinator, one of --members")
+    @Option(names = "--id", defaultValue = "0", paramLabel = "N",
+        description = "this coordinator (default: ${DEFAULT-VALUE})")
     private int id;
 
-    @Option(names = "--members", split = ",", defaultValue = "0=127.0.0.1:7610", paramLabel = "N=HOST:PORT",
+    @Option(names = "--members", split = ",", paramLabel = "N=HOST:PORT",
         description = "all coordinators, where they reach each other over UDP, the same on each; every one uses its "
-            + "port and the next (default: ${DEFAULT-VALUE})")
-    private TreeMap<Integer, String> members;
+            + "port and the next. For the first start; later the coordinator's data names them (default: 0="
+            + CoordinatorNode.ALONE + ")")
+    private TreeMap<Integer, String> members = new TreeMap<>();
 
     @Option(names = "--listen", defaultValue = "127.0.0.1:7600", paramLabel = "HOST:PORT",
         description = "where workers and clients ask this one over UDP (default: ${DEFAULT-VALUE})")
@@ -49,14 +72,20 @@ final class CoordinatorCommand implements Callable<Integer> {
     private Duration lease;
 
     @Mixin
-    private KeyOptions key;
+    private MemberOptions member;
+
+    @Mixin
+    private LogWriterOption logWriter;
+
+    @Mixin
+    private ClusterKeyOptions key;
 
     @Mixin
     private HttpOptions http;
 
     @Override
     public Integer call() throws InterruptedException {
-        // Lambdas, since a method reference would load the class on a runtime without jdk.httpserver as well.
+        OptionNames.translateOutputOf(Logger.getLogger(""), CoordinatorCommand::forOperators);
         final Optional<MonitorServer> server = http.settings().map(settings -> MonitorServer.open(settings));
         try {
             return run(server);
@@ -65,25 +94,103 @@ final class CoordinatorCommand implements Callable<Integer> {
         }
     }
 
+    /** Rewrites a message of the engine, whose advice is for authors of state machines. */
+    static String forOperators(String message) {
+        return OptionNames.translate(message).replaceFirst("Make the state machine faster(, or the commands smaller)?",
+            "This host may be busy; if that repeats, give the coordinator more processor time or memory");
+    }
+
     private int run(Optional<MonitorServer> server) throws InterruptedException {
-        final CoordinatorNode node = CoordinatorNode.start(new CoordinatorNode.Options(id, members, listen,
-            dir.toAbsolutePath().normalize(), bootstrap, lab, lease, key.load()));
-        Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-coordinator"));
+        final Path data = dir.toAbsolutePath().normalize();
+        final Optional<ClusterKey> clusterKey = key.load();
+        final Optional<Newcomer> newcomer = member.newcomer(id, members, data);
+        final boolean hadData = !MmapStorage.isEmpty(data);
+        final CoordinatorNode.Options options = options(data, hadData, newcomer, clusterKey);
+        final CoordinatorNode node = CoordinatorNode.start(options);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "close-coordinator"));
+        node.notices().forEach(Main::say);
         Main.say("coordinator " + id + " is asked at " + node.address() + ", data in " + dir);
         server.ifPresent(open -> {
-            open.serve(node.monitor().directory(dir.toAbsolutePath().normalize()).start(), Access.OPEN);
-            Main.say("coordinator " + id + " serves its page and metrics at "
-                + open.url(id, members.getOrDefault(id, ""))
+            open.serve(node.monitor().directory(data).start(), Access.OPEN);
+            Main.say("coordinator " + id + " serves its page and metrics at " + open.url(id, node.raftAddress())
                 + (open.isExposed() ? "; every host that reaches the port sees the names and errors of jobs" : ""));
         });
+        if (options.start().joining()) {
+            final Change admittance = member.admittance(id, node.raftAddress());
+            final List<String> asked = member.joinAnd(node.address());
+            final Admission.Applicant applicant = new Admission.Applicant("coordinator", id, member.learns(), data,
+                hadData && node.hasMembers(), () -> node.failure().isPresent());
+            new Admission(applicant, () -> ask(asked, clusterKey, Group::list), Main::say).begin(() -> {
+                try {
+                    return ask(asked, clusterKey, group -> group.apply(admittance));
+                } catch (IllegalArgumentException e) {
+                    throw new Admission.Refusal(e);
+                }
+            });
+        }
+        return watch(node);
+    }
+
+    private CoordinatorNode.Options options(Path data, boolean hadData, Optional<Newcomer> newcomer,
+                                            Optional<ClusterKey> clusterKey) {
+        SortedMap<Integer, String> places = members;
+        OptionalLong clusterId = member.clusterId();
+        boolean joins = newcomer.isPresent();
+        if (joins) {
+            try {
+                final Supplier<GroupMembers> list = () -> ask(member.join(), clusterKey, Group::list);
+                final GroupMembers group =
+                    hadData ? list.get() : ClusterWait.await(list, CoordinatorUnavailable.class, Main::say);
+                joins = hadData || !member.rebuild() || !newcomer.get().votesIn(group);
+                if (!joins) {
+                    Main.say("directory " + data + " is empty and coordinator " + id + " is a voter of cluster "
+                        + group.clusterId() + ": it is rebuilt from the others");
+                } else {
+                    newcomer.get().refusal(group, member.join().getFirst(), "mr").ifPresent(reason -> {
+                        throw new UsageException(reason);
+                    });
+                }
+                places = newcomer.get().placesIn(group);
+                clusterId = OptionalLong.of(Long.parseUnsignedLong(group.clusterId(), 16));
+            } catch (CoordinatorUnavailable | UsageException e) {
+                if (!hadData) { // else it was told before, and may know all it needs
+                    throw e;
+                }
+            }
+        }
+        return new CoordinatorNode.Options(id, places, listen, data, bootstrap, lab, lease, clusterKey,
+            new CoordinatorNode.Start(member.raft(), joins, member.rebuild(), clusterId, member.bind(),
+                member.mtu(), logWriter.given()));
+    }
+
+    private static GroupMembers ask(List<String> asked, Optional<ClusterKey> clusterKey,
+                                    Function<Group, GroupMembers> call) {
+        try (RemoteCoordination service = RemoteCoordination.open(asked, Admission.TIMEOUT, clusterKey)) {
+            return call.apply(service.group());
+        }
+    }
+
+    private int watch(CoordinatorNode node) throws InterruptedException {
+        boolean voted = node.votes();
         while (!(lab && node.isOver())) {
             final Optional<String> failure = node.failure();
             if (failure.isPresent()) {
-                Main.say("coordinator " + id + " has stopped: " + failure.get());
+                Main.say("coordinator " + id + " has stopped: " + forOperators(failure.get()));
                 return ExitStatus.FAILED;
+            }
+            if (!voted && node.votes()) {
+                voted = true;
+                Main.say("coordinator " + id + " holds the log and votes now");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MS);
         }
         return ExitStatus.OK;
+    }
+
+    private void stop(CoordinatorNode node) {
+        if (!lab) { // there all end together, and the leader cleans up last
+            node.handOver();
+        }
+        node.close();
     }
 }

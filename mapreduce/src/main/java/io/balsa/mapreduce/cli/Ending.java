@@ -1,5 +1,7 @@
 package io.balsa.mapreduce.cli;
 
+import java.util.Locale;
+
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
@@ -7,8 +9,6 @@ import io.balsa.node.ExitStatus;
 
 /** What is said when a job has ended, and the exit status that goes with it. */
 final class Ending {
-    private static final long MIB = 1 << 20;
-
     private Ending() {
     }
 
@@ -16,15 +16,15 @@ final class Ending {
         job.warnings().forEach(warning -> Main.say("warning: " + warning));
         return switch (job.ended()) {
             case DONE -> {
-                Main.say(name(job) + " is done in " + job.ageMs() / 1000.0 + " s: " + job.map().recordsIn()
-                    + " records, " + job.reduce().recordsOut() + " keys, " + job.reduce().bytes() / MIB + " MiB"
-                    + (job.map().skipped() == 0 ? "" : ", " + job.map().skipped() + " records skipped"));
+                Main.say(name(job) + " is done in " + job.ageMs() / 1000.0 + " s: "
+                    + read(job.input().files(), job.input().bytes()) + written(job)
+                    + (job.map().skipped() == 0 ? "" : ", " + count(job.map().skipped(), "record") + " skipped"));
                 job.skipped().forEach(record -> Main.say("skipped " + record));
                 tell(job.counters());
                 yield ExitStatus.OK;
             }
             case FAILED -> {
-                job.trace().lines().forEach(System.err::println);
+                job.trace().lines().map(Printable::line).forEach(System.err::println);
                 Main.say(name(job) + " has failed: " + job.message()); // last, where people look first
                 yield ExitStatus.NEGATIVE;
             }
@@ -34,6 +34,21 @@ final class Ending {
             }
             case RUNNING -> throw new IllegalStateException(name(job) + " has not ended");
         };
+    }
+
+    private static String written(JobStatus job) {
+        final boolean mapOnly = job.reduce().tasks() == 0;
+        final JobStatus.Phase last = mapOnly ? job.map() : job.reduce();
+        return count(last.recordsOut(), mapOnly ? "line" : "key") + ", " + count(last.bytes(), "byte") + " written";
+    }
+
+    /** Says what a job has read, with a comma behind it; nothing where an older coordinator keeps that to itself. */
+    static String read(int files, long bytes) {
+        return files == 0 ? "" : count(files, "file") + " and " + count(bytes, "byte") + " read, ";
+    }
+
+    static String count(long number, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }
 
     static void tell(Counters counters) {

@@ -9,6 +9,7 @@ import io.balsa.mapreduce.Engine;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.node.ExitStatus;
@@ -32,21 +33,23 @@ final class EngineRun {
         engine.missing().ifPresent(what -> {
             throw new RaftException(what);
         });
-        JobClient.requireNoneBeyond(spec);
+        if (Locations.isLocal(spec.outDir())) {
+            JobClient.requireNoneBeyond(spec);
+        }
         final long start = System.nanoTime();
         try {
             final JobResult result = engine.run(spec, settings);
             result.warnings().forEach(warning -> Main.say("warning: " + warning));
             Main.say("job " + spec.name() + " is done on " + engine.name() + " in "
-                + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) / 1000.0 + " s: " + result.recordsIn()
-                + " records, "
-                + result.recordsOut() + " pairs, " + result.outputs().size() + " outputs");
+                + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) / 1000.0 + " s: "
+                + Ending.read(result.inputFiles(), result.inputBytes()) + Ending.count(result.recordsOut(), "pair")
+                + ", " + Ending.count(result.outputs().size(), "output"));
             Ending.tell(result.counters());
             return ExitStatus.OK;
         } catch (final JobFailedException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
                 if (cause instanceof TaskFailed failed) {
-                    failed.details().lines().forEach(System.err::println);
+                    failed.details().lines().map(Printable::line).forEach(System.err::println);
                 }
             }
             Main.say("job " + spec.name() + " has failed on " + engine.name() + ": " + e.getMessage());

@@ -1,10 +1,6 @@
 package io.balsa.mapreduce.cli;
 
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Path;
-import java.util.List;
+import java.lang.reflect.InvocationTargetException;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobDefinition;
@@ -19,13 +15,13 @@ final class JobNames {
      * @param name of a sample, or of a class
      * @throws InvalidJobException when it is neither
      */
-    static JobDefinition find(String name, List<Path> jars) {
-        return Samples.named(name).orElseGet(() -> ofClass(name, jars));
+    static JobDefinition find(String name, ClassLoader loader) {
+        return Samples.named(name).orElseGet(() -> ofClass(name, loader));
     }
 
-    private static JobDefinition ofClass(String className, List<Path> jars) {
+    private static JobDefinition ofClass(String className, ClassLoader loader) {
         try {
-            final Object definition = Class.forName(className, true, loader(jars)).getConstructor().newInstance();
+            final Object definition = Class.forName(className, true, loader).getConstructor().newInstance();
             if (definition instanceof JobDefinition found) {
                 return found;
             }
@@ -33,23 +29,13 @@ final class JobNames {
         } catch (ClassNotFoundException | NoClassDefFoundError e) {
             throw new InvalidJobException("there is no job " + className + "; name a sample ("
                 + String.join(", ", Samples.names()) + "), or a class on the class path or in --jar", e);
+        } catch (InvocationTargetException | ExceptionInInitializerError e) {
+            throw new InvalidJobException(className + " cannot be made: its constructor threw " + e.getCause(), e);
+        } catch (LinkageError e) {
+            throw new InvalidJobException(className + " cannot be loaded: " + e + "; build its jar again", e);
         } catch (ReflectiveOperationException e) {
             throw new InvalidJobException(className + " cannot be made: it must be public, with a public constructor "
                 + "without parameters", e);
-        }
-    }
-
-    private static ClassLoader loader(List<Path> jars) {
-        return jars.isEmpty() ? JobNames.class.getClassLoader()
-            : new URLClassLoader(jars.stream().map(JobNames::url).toArray(URL[]::new),
-                JobNames.class.getClassLoader());
-    }
-
-    private static URL url(Path jar) {
-        try {
-            return jar.toAbsolutePath().toUri().toURL();
-        } catch (MalformedURLException e) {
-            throw new InvalidJobException("--jar: " + jar + " cannot be opened", e);
         }
     }
 }

@@ -1,14 +1,24 @@
 package io.balsa.mapreduce.cli;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
+import io.balsa.cli.AmountConverters;
+import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.Locations;
+import io.balsa.mapreduce.code.ContextLoader;
+import io.balsa.mapreduce.code.HeldJars;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,11 +28,16 @@ final class JobOptions {
     private static final double BUFFERS = 0.375;
 
     private static final int REDUCES = 10;
+    private static final long HEAP = 256L << 20;
 
-    @Parameters(index = "0", paramLabel = "JOB",
+    @Parameters(index = "0", arity = "0..1", paramLabel = "JOB",
         description = "a sample (wc, wc-typed, wc-lab, indexer, grep, sort, top-k, "
-            + "inverted-index), or the name of a class that defines a job, in --jar or on the class path")
+            + "inverted-index), or the name of a class that defines a job, in --jar or on the class path; "
+            + "none with --mapper or --reducer")
     private String job;
+
+    @Mixin
+    private CommandOptions commands;
 
     @Option(names = "--input", required = true, paramLabel = "GLOB",
         description = "files to read, a folder, or - for standard input; may be repeated")
@@ -37,33 +52,38 @@ final class JobOptions {
     private String encoding;
 
     @Option(names = "--out", required = true, paramLabel = "DIR", description = "where mr-out-0, mr-out-1, ... go")
-    private Path out;
+    private String out;
 
     @Option(names = "--reduces", paramLabel = "R",
-        description = "how many reduces, and so outputs (default: 10; top-k needs one)")
+        description = "how many reduces, and so outputs; with 0, each map writes an output "
+            + "(default: the job's own number, or 10)")
     private Integer reduces;
 
     @Option(names = "--jar", paramLabel = "JAR", description = "where to find the job's classes; may be repeated")
-    private List<Path> jars = List.of();
+    private List<String> jars = List.of();
 
-    @Option(names = "--memory", defaultValue = "256m", paramLabel = "SIZE", converter = AmountConverters.Size.class,
-        description = "heap of each process; the buffers of its tasks share three eighths (default: ${DEFAULT-VALUE})")
-    private long memory;
+    @Option(names = "--file", paramLabel = "FILE[#NAME]", description = "a script, another file or a folder that "
+        + "commands find in their working folder; may be repeated")
+    private List<String> files = List.of();
+
+    @Option(names = "--memory", paramLabel = "SIZE", converter = AmountConverters.Size.class,
+        description = "heap of each process; the buffers of its tasks share three eighths (default: 256m)")
+    private Long memory;
 
     @Option(names = "--split", paramLabel = "SIZE", converter = AmountConverters.Size.class,
-        description = "how much of a large file one map reads")
+        description = "how much of a large file, or of many small ones, one map reads")
     private Long split;
 
     @Option(names = "--work", paramLabel = "DIR", description = "where intermediate files go (default: .mr in --out)")
-    private Path work;
+    private String work;
 
     @Option(names = "--lab", description = "by the rules of the course's lab 1: one map for each file, and a task that "
         + "is not done 10 s after its claim goes to another worker")
     private boolean lab;
 
-    @Option(names = "--skip", defaultValue = "0", paramLabel = "N",
-        description = "how many records each map may skip when the mapper throws; each is reported")
-    private int skip;
+    @Option(names = "--skip", paramLabel = "N",
+        description = "how many records each file or split may skip when the mapper throws; each is reported")
+    private Integer skip;
 
     @Option(names = "--max-attempts", paramLabel = "N", description = "a task that fails this often ends the job")
     private Integer maxAttempts;
@@ -75,16 +95,83 @@ final class JobOptions {
     @Option(names = "--backups", description = "hand late tasks out a second time near the end of a phase")
     private boolean backups;
 
-    @Option(names = "-D", paramLabel = "NAME=VALUE", description = "a setting of the job's own; may be repeated")
+    @Option(names = "-D", paramLabel = "NAME=VALUE",
+        description = "a setting of the job's own, which commands find in their environment; may be repeated")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    /** @param slots how many tasks share a process's memory */
-    JobSpec spec(int slots) {
-        final Job described = JobNames.find(job, jars).define(settings).options(settings)
-            .reduces(reduces == null ? REDUCES : reduces).output(out).skipRecords(skip).taskMemory(taskMemory(slots));
+    /** Copies the jars for an engine that has only local files. */
+    HeldJars holdJars() {
+        return holdJars(jar -> {
+            Locations.requireLocal("jar", jar);
+            return jar;
+        });
+    }
+
+    /** @param localJar gives a local path for the location of a jar */
+    HeldJars holdJars(UnaryOperator<String> localJar) {
+        if (!jars.isEmpty()) {
+            JobLog.install();
+        }
+        try {
+            return HeldJars.of(jars.stream().map(Locations::of).map(localJar).toList());
+        } catch (final IOException e) {
+            throw new InvalidJobException(e.getMessage(), e);
+        }
+    }
+
+    @SuppressWarnings("try") // the context is only to be closed
+    private Job define(ClassLoader loader) {
+        if (commands.areGiven()) {
+            return job == null ? commands.job() : commands.job().input(requireFile(job));
+        }
+        if (job == null) {
+            throw new IllegalArgumentException("no job is given; name a sample or a class, or give --mapper");
+        }
+        try (ContextLoader context = new ContextLoader(loader)) {
+            return JobNames.find(job, loader).define(settings);
+        }
+    }
+
+    /** A job of commands has no name, so its first parameter is an input that a shell made of a glob. */
+    private static String requireFile(String parameter) {
+        if (Locations.isLocal(parameter) && !Files.exists(Path.of(parameter))) {
+            throw new IllegalArgumentException(parameter + " is no input file, and a job of commands takes no job's "
+                + "name; remove it, or quote the whole command");
+        }
+        return parameter;
+    }
+
+    /**
+     * Returns the job. An option replaces the job's own setting only if it was given.
+     *
+     * @param slots how many tasks share a process's memory
+     */
+    JobSpec spec(int slots, HeldJars held) {
+        final Job defined = define(held.loader()).defaults(REDUCES, taskMemory(slots));
+        return withOptions(memory == null ? defined : defined.taskMemory(taskMemory(slots)), held);
+    }
+
+    /** Returns the job for an engine whose tasks run elsewhere, so that {@code --memory} says nothing about them. */
+    JobSpec specForOtherEngines(HeldJars held) {
+        final Job defined = define(held.loader());
+        final boolean ownMemory = defined.hasTaskMemory();
+        final JobSpec spec =
+            withOptions(defined.defaults(REDUCES, taskMemory(Runtime.getRuntime().availableProcessors())), held);
+        return ownMemory ? spec : spec.withFittedMemory();
+    }
+
+    private JobSpec withOptions(Job described, HeldJars held) {
+        described.options(settings).output(out);
         inputs.forEach(described::input);
         moreInputs.forEach(described::input);
-        jars.forEach(described::jar);
+        held.paths().forEach(described::jar);
+        files.forEach(described::file);
+        if (reduces != null) {
+            described.reduces(reduces);
+        }
+        if (skip != null) {
+            described.skipRecords(skip);
+        }
         if (work != null) {
             described.work(work);
         }
@@ -107,7 +194,8 @@ final class JobOptions {
             described.backups();
         }
         final JobSpec spec = described.spec();
-        if (reduces != null && reduces > spec.reduces()) {
+        CommandOptions.warnOfFilesLeftHere(spec);
+        if (reduces != null && reduces != spec.reduces()) {
             Main.say("job " + spec.name() + " needs all its pairs in one reduce; --reduces " + reduces
                 + " is not used");
         }
@@ -115,12 +203,17 @@ final class JobOptions {
     }
 
     /** Warns where so many tasks in one process may not fit into its heap. A job with fewer tasks still runs. */
-    void warnOfHeap(int slots) {
-        final long needed = slots * JobSpec.MIN_TASK_MEMORY;
-        if (needed > memory) {
+    void warnOfHeap(int slots, JobSpec spec) {
+        final long needed = slots * spec.taskMemory();
+        if (needed > heapBytes()) {
             Main.say("warning: " + slots + " tasks at a time may run out of memory; give --memory " + (needed >> 20)
                 + "m or more");
         }
+    }
+
+    /** Returns {@code --max-attempts}, if it was given. */
+    Optional<Integer> maxAttempts() {
+        return Optional.ofNullable(maxAttempts);
     }
 
     /** Refuses what only this program's own engine does, by its name. */
@@ -138,11 +231,15 @@ final class JobOptions {
 
     /** Of each process, in the form the JVM takes. */
     String heap() {
-        return "-Xmx" + (memory >> 20) + "m";
+        return "-Xmx" + (heapBytes() >> 20) + "m";
+    }
+
+    private long heapBytes() {
+        return memory == null ? HEAP : memory;
     }
 
     private long taskMemory(int slots) {
-        final long share = (long) (BUFFERS * memory / slots);
+        final long share = (long) (BUFFERS * heapBytes() / slots);
         return Math.max(JobSpec.MIN_TASK_MEMORY, Math.min(share, JobSpec.MAX_TASK_MEMORY));
     }
 }

@@ -1,13 +1,20 @@
 package io.balsa.mapreduce.cli;
 
 import java.time.Duration;
-import java.util.Locale;
 
+import io.balsa.cli.AmountConverters;
+import io.balsa.cli.CompletionCommand;
+import io.balsa.cli.GroupOptions;
+import io.balsa.cli.KeygenCommand;
+import io.balsa.cli.LeaderCommand;
+import io.balsa.cli.MemberCommand;
+import io.balsa.cli.ProcessDefaults;
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.OptionNames;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.worker.Carriers;
 import io.balsa.node.ExitStatus;
-import io.balsa.node.ShutdownLogging;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -19,10 +26,13 @@ import picocli.CommandLine.Spec;
 /** Jobs from the shell. Results go to stdout, messages and progress to stderr. */
 @Command(name = "mr", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, version = "mr 0.1.0-SNAPSHOT",
     description = "MapReduce, on this machine alone or on a service that survives its coordinator.",
+    resourceBundle = "io.balsa.mapreduce.cli.help",
     subcommands = {RunCommand.class, CoordinatorCommand.class, WorkerCommand.class, SubmitCommand.class,
-        StatusCommand.class, CancelCommand.class, KeygenCommand.class, CompletionCommand.class},
+        StatusCommand.class, CancelCommand.class, MemberCommand.class, LeaderCommand.class, KeygenCommand.class,
+        CompletionCommand.class},
     exitCodeListHeading = "Exit status:%n",
-    exitCodeList = {"0:done", "1:the job has failed or was cancelled", "2:wrong command line or job",
+    exitCodeList = {"0:done", "1:the job has failed or was cancelled; the coordinators are not well",
+        "2:wrong command line or job; a change of members was refused",
         "3:no coordinator answered in time", "4:this machine cannot do it"})
 public final class Main implements Runnable {
     @Spec
@@ -30,19 +40,13 @@ public final class Main implements Runnable {
 
     /** Runs one command and ends the process with its exit status. */
     public static void main(String[] args) {
-        System.setProperty("java.util.logging.SimpleFormatter.format", "mr: %5$s%n"); // one line, like all messages
-        System.getProperties().putIfAbsent("java.util.logging.manager", ShutdownLogging.class.getName());
-        // An address may change while a process runs; the JDK would keep an old one for 30 s.
-        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "5");
-        // The log watches its space itself; Chronicle Queue would wake a thread for that every second.
-        System.getProperties().putIfAbsent("chronicle.disk.monitor.disable", "true");
+        ProcessDefaults.apply("mr");
         Carriers.addSpares();
-        Locale.setDefault(Locale.ROOT); // for the messages of libraries as well
         System.exit(commandLine().execute(args));
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Main())
+        return new CommandLine(new Main(), GroupOptions.factory(CoordinatorsOptions::new))
             .registerConverter(Duration.class, new AmountConverters.Time())
             .setParameterExceptionHandler(Main::onMistake)
             .setExecutionExceptionHandler((failure, command, parsed) -> statusOf(failure))
@@ -56,18 +60,20 @@ public final class Main implements Runnable {
 
     /** A message on stderr. */
     static void say(String message) {
-        System.err.println("mr: " + message);
+        System.err.println("mr: " + Printable.line(message));
     }
 
     private static int statusOf(Exception failure) throws Exception {
         final int status = switch (failure) {
             case InvalidJobException mistake -> ExitStatus.USAGE;
+            case UsageException mistake -> ExitStatus.USAGE;
             case IllegalArgumentException mistake -> ExitStatus.USAGE;
             case CoordinatorUnavailable nobody -> ExitStatus.UNAVAILABLE;
             case RaftException trouble -> ExitStatus.FAILED;
             default -> throw failure; // nobody foresaw it: the stack trace is what helps
         };
-        say(String.valueOf(failure.getMessage()).lines().findFirst().orElse("no reason was given"));
+        say(OptionNames.translate(String.valueOf(failure.getMessage())).lines().findFirst()
+            .orElse("no reason was given"));
         return status;
     }
 

@@ -30,7 +30,7 @@ final class ProgressBar implements Consumer<JobStatus> {
     }
 
     static String line(JobStatus job) {
-        return job.name() + "  map " + bar(job.map()) + "  reduce " + bar(job.reduce()) + "  "
+        return Printable.line(job.name()) + "  map " + bar(job.map()) + "  reduce " + bar(job.reduce()) + "  "
             + (job.map().running() + job.reduce().running()) + " running"
             + (job.map().failures() + job.reduce().failures() == 0 ? ""
                 : ", " + (job.map().failures() + job.reduce().failures()) + " failed")

@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import io.balsa.mapreduce.Engine;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskThreads;
+import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.worker.LocalRun;
 import io.balsa.node.ExitStatus;
@@ -42,18 +43,33 @@ final class RunCommand implements Callable<Integer> {
     private Map<String, String> conf = new LinkedHashMap<>();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         return engine.equals(LOCAL) ? runHere() : runOn(EngineRun.find(engine));
     }
 
-    private int runOn(Engine other) throws InterruptedException {
+    private int runOn(Engine other) {
         JobOptions.refuse("--workers", workers != null);
         JobOptions.refuse("--processes", processes);
         job.refuseForOtherEngines();
-        if (master != null) {
-            conf.put("spark.master", master);
+        final Map<String, String> settings = engineSettings();
+        final UntilSignal untilSignal = new UntilSignal();
+        try (FetchedJars fetched = new FetchedJars(other, settings); HeldJars jars = job.holdJars(fetched::local)) {
+            return EngineRun.run(other, job.specForOtherEngines(jars), settings);
+        } catch (InterruptedException e) {
+            return cancelled();
+        } finally {
+            untilSignal.close();
         }
-        return EngineRun.run(other, job.spec(Runtime.getRuntime().availableProcessors()), conf);
+    }
+
+    /** Returns what the options ask of Spark. It wins over Spark's files, even where it equals a default. */
+    Map<String, String> engineSettings() {
+        final Map<String, String> settings = new LinkedHashMap<>(conf);
+        if (master != null) {
+            settings.put("spark.master", master);
+        }
+        job.maxAttempts().ifPresent(attempts -> settings.putIfAbsent("spark.task.maxFailures", attempts.toString()));
+        return settings;
     }
 
     private int runHere() {
@@ -61,13 +77,15 @@ final class RunCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--master and --conf are Spark's; add --engine spark");
         }
         final int slots = workers == null ? Runtime.getRuntime().availableProcessors() : workers;
-        final JobSpec spec = job.spec(processes ? 1 : slots);
-        job.warnOfHeap(processes ? 1 : slots);
-        final UntilSignal untilSignal = new UntilSignal();
-        try {
-            return run(spec, slots);
-        } finally {
-            untilSignal.close();
+        try (HeldJars jars = job.holdJars()) {
+            final JobSpec spec = job.spec(processes ? 1 : slots, jars).requireLocal();
+            job.warnOfHeap(processes ? 1 : slots, spec);
+            final UntilSignal untilSignal = new UntilSignal();
+            try {
+                return run(spec, slots);
+            } finally {
+                untilSignal.close();
+            }
         }
     }
 
@@ -77,8 +95,12 @@ final class RunCommand implements Callable<Integer> {
             return Ending.tell(processes ? ProcessRun.run(spec, slots, job.heap(), bar)
                 : LocalRun.run(spec, new Tasks(), TaskThreads.virtual(slots), bar).status());
         } catch (InterruptedException e) {
-            Main.say("told to stop: the job is cancelled, and what it wrote is removed");
-            return ExitStatus.NEGATIVE;
+            return cancelled();
         }
+    }
+
+    private static int cancelled() {
+        Main.say("told to stop: the job is cancelled, and what it wrote is removed");
+        return ExitStatus.NEGATIVE;
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.mapreduce.cli;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,7 +15,7 @@ final class ServiceOptions {
     private List<String> coordinators;
 
     @Mixin
-    private KeyOptions key;
+    private ClusterKeyOptions key;
 
     RemoteCoordination connect(Duration patience) {
         return RemoteCoordination.open(coordinators, patience, key.load());

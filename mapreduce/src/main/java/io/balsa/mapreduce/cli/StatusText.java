@@ -1,11 +1,12 @@
 package io.balsa.mapreduce.cli;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 
+import io.balsa.cli.group.Json;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
@@ -34,40 +35,48 @@ final class StatusText {
                 job.trace().lines().forEach(line -> lines.add("  " + line));
             }
         }
-        return lines;
+        return lines.stream().map(Printable::line).toList();
     }
 
     /** What {@code mr status --json} prints: an array, one object for each job, oldest first. */
     static String json(List<JobStatus> jobs) {
-        return jobs.stream().map(StatusText::json).collect(Collectors.joining(",", "[", "]"));
+        return Printable.line(Json.write(jobs.stream().map(StatusText::fields).toList()));
     }
 
-    private static String json(JobStatus job) {
-        return "{\"job\":" + quoted(JobId.format(job.job())) + ",\"name\":" + quoted(job.name())
-            + ",\"state\":" + quoted(state(job)) + ",\"message\":" + quoted(job.message())
-            + (job.trace().isEmpty() ? "" : ",\"trace\":" + quoted(job.trace()))
-            + ",\"map\":" + json(job.map()) + ",\"reduce\":" + json(job.reduce())
-            + ",\"lostOutputs\":" + job.losses() + ",\"workers\":" + job.workers() + ",\"ageMs\":" + job.ageMs()
-            + ",\"etaMs\":" + (job.etaMs() < 0 ? "null" : job.etaMs())
-            + ",\"skippedRecords\":" + job.skipped().stream().map(StatusText::quoted)
-                .collect(Collectors.joining(",", "[", "]"))
-            + (job.warnings().isEmpty() ? "" : job.warnings().stream().map(StatusText::quoted)
-                .collect(Collectors.joining(",", ",\"warnings\":[", "]")))
-            + ",\"counters\":" + job.counters().values().entrySet().stream().map(StatusText::counter)
-                .collect(Collectors.joining(",", "{", "}"))
-            + "}";
+    private static Map<String, Object> fields(JobStatus job) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("job", JobId.format(job.job()));
+        fields.put("name", job.name());
+        fields.put("state", state(job));
+        fields.put("message", job.message());
+        if (!job.trace().isEmpty()) {
+            fields.put("trace", job.trace());
+        }
+        if (job.input().files() > 0) {
+            fields.put("input", job.input());
+        }
+        fields.put("map", new Phase(job.map()));
+        fields.put("reduce", new Phase(job.reduce()));
+        fields.put("lostOutputs", job.losses());
+        fields.put("workers", job.workers());
+        fields.put("ageMs", job.ageMs());
+        fields.put("etaMs", job.etaMs() < 0 ? null : job.etaMs());
+        fields.put("skippedRecords", job.skipped());
+        if (!job.warnings().isEmpty()) {
+            fields.put("warnings", job.warnings());
+        }
+        fields.put("counters", job.counters().values());
+        return fields;
     }
 
-    private static String json(JobStatus.Phase phase) {
-        return "{\"tasks\":" + phase.tasks() + ",\"done\":" + phase.done() + ",\"running\":" + phase.running()
-            + ",\"attempts\":" + phase.attempts() + ",\"failed\":" + phase.failures() + ",\"bytes\":" + phase.bytes()
-            + ",\"recordsIn\":" + phase.recordsIn() + ",\"recordsOut\":" + phase.recordsOut()
-            + ",\"skipped\":" + phase.skipped() + ",\"slowestTask\":"
-            + (phase.slowestTask() < 0 ? "null" : phase.slowestTask()) + ",\"slowestMs\":" + phase.slowestMs() + "}";
-    }
-
-    private static String counter(Map.Entry<String, Long> counter) {
-        return quoted(counter.getKey()) + ":" + counter.getValue();
+    /** Holds the JSON fields of a phase. */
+    private record Phase(long tasks, long done, long running, long attempts, long failed, long bytes, long recordsIn,
+                         long recordsOut, long skipped, Integer slowestTask, long slowestMs) {
+        Phase(JobStatus.Phase phase) {
+            this(phase.tasks(), phase.done(), phase.running(), phase.attempts(), phase.failures(), phase.bytes(),
+                phase.recordsIn(), phase.recordsOut(), phase.skipped(),
+                phase.slowestTask() < 0 ? null : phase.slowestTask(), phase.slowestMs());
+        }
     }
 
     private static String state(JobStatus job) {
@@ -81,19 +90,5 @@ final class StatusText {
 
     private static String seconds(long ms) {
         return ms / 1000 + "." + ms / 100 % 10 + "s";
-    }
-
-    private static String quoted(String text) {
-        final StringBuilder json = new StringBuilder("\"");
-        text.codePoints().forEach(c -> {
-            if (c == '"' || c == '\\') {
-                json.append('\\').appendCodePoint(c);
-            } else if (c < ' ') {
-                json.append(String.format(Locale.ROOT, "\\u%04x", c));
-            } else {
-                json.appendCodePoint(c);
-            }
-        });
-        return json.append('"').toString();
     }
 }

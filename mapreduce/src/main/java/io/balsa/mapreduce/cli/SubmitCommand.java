@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.RemoteCoordination;
@@ -34,7 +35,13 @@ final class SubmitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        final JobSpec spec = job.spec(slots == null ? Runtime.getRuntime().availableProcessors() : slots);
+        try (HeldJars jars = job.holdJars()) {
+            return submit(job.spec(slots == null ? Runtime.getRuntime().availableProcessors() : slots, jars)
+                .requireLocal());
+        }
+    }
+
+    private int submit(JobSpec spec) throws InterruptedException {
         try (RemoteCoordination coordination = service.connect(timeout)) {
             final JobClient client = new JobClient(coordination);
             final long id = JobId.draw();

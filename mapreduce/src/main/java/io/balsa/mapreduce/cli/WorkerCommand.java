@@ -39,6 +39,7 @@ final class WorkerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        JobLog.install();
         final AtomicBoolean orphaned = new AtomicBoolean();
         final boolean deaf;
         try (RemoteCoordination coordination = service.connect(patience);

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -21,7 +22,6 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
-import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -29,6 +29,7 @@ import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.NanoClock;
@@ -64,6 +65,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
     private final Leases leases;
     private final StatusDesk status;
     private final Backups backups;
+    private final Admission admission;
     private final ConcurrentLinkedQueue<ParkedClaim> parked = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private volatile boolean running = true;
@@ -74,6 +76,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
     /** What is on its way into the log; taken out again where it did not come there. */
     private final Set<AttemptId> expiring = ConcurrentHashMap.newKeySet();
     private final Set<Long> publishing = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean forgetting = new AtomicBoolean();
     /** A disk may be slow, and leases must not wait for it. */
     private final ExecutorService disk =
         Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("mr-disk").factory());
@@ -94,7 +97,14 @@ public final class Coordinator implements Coordination, AutoCloseable {
      * @param clock        what all its times are measured by
      */
     Coordinator(Replica replica, boolean endsWithJobs, Duration lease, Runnable beforeTick, NanoClock clock) {
+        this(replica, endsWithJobs, lease, beforeTick, clock, Runtime.getRuntime().maxMemory());
+    }
+
+    /** @param heap bytes by which it judges how many jobs fit */
+    Coordinator(Replica replica, boolean endsWithJobs, Duration lease, Runnable beforeTick, NanoClock clock,
+                long heap) {
         this.replica = replica;
+        admission = new Admission(heap);
         this.endsWithJobs = endsWithJobs;
         this.beforeTick = beforeTick;
         this.clock = clock;
@@ -153,13 +163,9 @@ public final class Coordinator implements Coordination, AutoCloseable {
         }
         switch (request) {
             case Request.Internal internal -> then.accept(new Answer.Refused("only a leading coordinator says that"));
-            case Request.Submit submit when !mistake(submit).isEmpty() ->
-                then.accept(new Answer.Refused(mistake(submit)));
+            case Request.Submit submit -> submit(submit, then);
             case Request.Claim claim -> claim(new ParkedClaim(claim, then, clock.nanoTime() + PARK_NS));
-            case Request.Command command -> replica.propose(command, answer -> {
-                then.accept(answer);
-                LockSupport.unpark(thread); // claims may wait for what this brought, and outputs for their names
-            });
+            case Request.Command command -> propose(command, then);
             case Request.Renew renew -> then.accept(renew(renew));
             case Request.Look look -> then.accept(look(look));
         }
@@ -170,15 +176,22 @@ public final class Coordinator implements Coordination, AutoCloseable {
         return replica.isAlone() ? new Answer.Refused(why) : new Answer.NotLeader("");
     }
 
-    /** What the state machine could not bear must not come into the log: it would stop all replicas at that entry. */
-    private static String mistake(Request.Submit submit) {
-        try {
-            return submit.spec().decode().reduces() != submit.reduces() || submit.reduces() < 1
-                ? "it asks for " + submit.reduces() + " reduces; give what its specification says"
-                : submit.maxAttempts() < 1 ? "no task of it may be tried; let it be tried once at least" : "";
-        } catch (InvalidJobException e) {
-            return e.getMessage();
-        }
+    private void propose(Request.Command command, Consumer<Answer> then) {
+        replica.propose(command, answer -> {
+            then.accept(answer);
+            LockSupport.unpark(thread); // claims may wait for what this brought, and outputs for their names
+        });
+    }
+
+    private void submit(Request.Submit submit, Consumer<Answer> then) {
+        final Replica.Leadership leadership = replica.leadership();
+        Admission.mistake(submit).<Answer>map(Answer.Refused::new)
+            .or(() -> leadership.leads() ? admission.admit(submit, replica)
+                : Optional.of(new Answer.NotLeader(leadership.leader())))
+            .ifPresentOrElse(then, () -> propose(submit, answer -> {
+                admission.settled(submit.job());
+                then.accept(answer);
+            }));
     }
 
     /**
@@ -332,6 +345,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
             expire(leases.overdue(jobs, nowNs));
             publish(jobs);
             clean(jobs, nowNs);
+            forget(jobs);
         }
         final List<ParkedClaim> waiting = new ArrayList<>();
         for (ParkedClaim claim = parked.poll(); claim != null; claim = parked.poll()) {
@@ -362,6 +376,18 @@ public final class Coordinator implements Coordination, AutoCloseable {
                 disk.execute(() -> replica.propose(new Request.Published(job.id(), Publisher.publish(job)),
                     answer -> proposed(answer, () -> publishing.remove(job.id()))));
             }
+        }
+    }
+
+    /** Drops the oldest job that is cleaned up, by when its client has heard of its end. */
+    private void forget(Jobs jobs) {
+        if (replica.level() < Levels.PACKED_JOBS || endsWithJobs || !admission.isCrowdedByEnded(jobs)) {
+            return;
+        }
+        final Optional<JobState> oldest =
+            jobs.byOrder().values().stream().filter(job -> cleanings.getOrDefault(job.id(), 0L) == DONE).findFirst();
+        if (oldest.isPresent() && forgetting.compareAndSet(false, true)) {
+            replica.propose(new Request.Forget(oldest.get().id()), answer -> forgetting.set(false));
         }
     }
 

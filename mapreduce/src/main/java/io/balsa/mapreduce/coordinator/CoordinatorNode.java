@@ -2,37 +2,58 @@ package io.balsa.mapreduce.coordinator;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.SealStatus;
+import io.balsa.cli.group.Addresses;
+import io.balsa.cli.group.DirectoryNotices;
+import io.balsa.cli.group.Hindrance;
+import io.balsa.cli.group.NodeStatus;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.KeyReport;
+import io.balsa.mmap.MmapConfig.Writer;
+import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.Monitor;
 import io.balsa.node.OpenNode;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
 
 /**
  * One coordinator of a standing service: a member of a Raft group with its log on disk, and a link on which workers and
  * clients ask. One member serves alone and resumes after a restart; of three, any one may be lost.
  */
 public final class CoordinatorNode implements AutoCloseable {
+    /** Where the only member of a group is, unless its options say otherwise. */
+    public static final String ALONE = "127.0.0.1:7610";
+
     /**
      * How a coordinator is set up.
      *
-     * @param id           this one, one of {@code members}
+     * @param id           this one
      * @param members      all of them, and where they reach each other, {@code host:port} of UDP; each uses the next
-     *                     port as well
+     *                     port as well. They name a new group. Later its directory names the members, and these are
+     *                     where to look first. Empty: as the directory says, or else {@link #ALONE}
      * @param link         where workers and clients ask this one, {@code host:port} of UDP
      * @param dir          its own directory
      * @param bootstrap    an empty directory is that of a founding member: right only when all of them start for the
@@ -41,20 +62,24 @@ public final class CoordinatorNode implements AutoCloseable {
      * @param lease        how long a worker is believed to be alive without a word
      * @param clusterKey   seals all messages of coordinators, workers and clients; if empty, every host that reaches a
      *                     port can run code on the workers
+     * @param start        how it comes into its group, and what its machine needs
      */
     public record Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
-                          boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey) {
+                          boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey, Start start) {
         /** @throws IllegalArgumentException one line that says what is wrong */
         public Options {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
-            if (!members.containsKey(id)) {
-                throw new IllegalArgumentException("id " + id + " is not among the members " + members.keySet());
-            }
             members.values().forEach(Endpoint::parse);
             Endpoint.parse(link);
             if (lease.toMillis() < 100) {
                 throw new IllegalArgumentException("lease: at least 100 ms, not " + lease);
             }
+        }
+
+        /** Describes a founder, or a coordinator whose directory is sound. */
+        public Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
+                       boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey) {
+            this(id, members, link, dir, bootstrap, endsWithJobs, lease, clusterKey, Start.PLAIN);
         }
 
         /** Describes a coordinator without a cluster key. */
@@ -64,14 +89,54 @@ public final class CoordinatorNode implements AutoCloseable {
         }
     }
 
+    /**
+     * Says how a coordinator comes into its group, as the methods of {@link io.balsa.node.BalsaNode} do.
+     *
+     * @param raft      where its peers reach it, in place of what the members or its directory say
+     * @param bind      where it receives from its peers, {@code host[:port]}
+     * @param clusterId of its group; by default as its directory says, or else derived from the members
+     */
+    public record Start(Optional<String> raft, boolean joining, boolean rebuild, OptionalLong clusterId,
+                        Optional<String> bind, int mtu, Optional<Writer> logWriter) {
+        /** Changes nothing. */
+        public static final Start PLAIN = new Start(Optional.empty(), false, false, OptionalLong.empty(),
+            Optional.empty(), AeronConfig.DEFAULT_MTU, Optional.empty());
+    }
+
     private final RaftNode<?> raft;
     private final Coordinator coordinator;
     private final RequestLink link;
+    private final Opened opened;
 
-    private CoordinatorNode(RaftNode<?> raft, Coordinator coordinator, RequestLink link) {
+    /** Holds what the start found out, before the directory and the ports became the Raft node's. */
+    private record Opened(Storage.Standing standing, AeronTransport peers, String raftAddress, String advertised,
+                          List<String> notices) {
+        static Opened of(Options options, OpenNode node) {
+            final String raftAddress = node.members().get(options.id());
+            final Endpoint link = Endpoint.parse(options.link());
+            final String host = Addresses.advertisedHost(link.host(), Endpoint.parse(raftAddress).host());
+            return new Opened(node.storage().identity().standing(), node.transport(), raftAddress,
+                new Endpoint(host, link.port()).toString(), notices(options, node));
+        }
+
+        private static List<String> notices(Options options, OpenNode node) {
+            final String name = "coordinator " + options.id();
+            final List<String> lines =
+                new ArrayList<>(DirectoryNotices.of(name, options.dir(), node, options.start().rebuild()));
+            final Storage.Identity identity = node.storage().identity();
+            if (identity.standing() == Storage.Standing.VOTE_LOST && options.start().clusterId().isEmpty()) {
+                lines.add(name + " looks for cluster " + Long.toHexString(identity.clusterId()) + "; if 'mr member "
+                    + "list --json' shows another, empty the directory again and rebuild it with that --cluster-id");
+            }
+            return List.copyOf(lines);
+        }
+    }
+
+    private CoordinatorNode(RaftNode<?> raft, Coordinator coordinator, RequestLink link, Opened opened) {
         this.raft = raft;
         this.coordinator = coordinator;
         this.link = link;
+        this.opened = opened;
     }
 
     /**
@@ -87,31 +152,58 @@ public final class CoordinatorNode implements AutoCloseable {
     static CoordinatorNode start(Options options, UnaryOperator<StateMachine<Answer>> around) {
         final JobStateMachine machine = new JobStateMachine();
         final RaftNode<Answer> raft;
-        final AeronTransport peers;
+        final Opened opened;
         try (OpenNode node = CoordinatorParts.openRaft(options)) {
-            peers = node.transport();
+            opened = Opened.of(options, node);
+            node.advertise(opened.advertised); // so that its peers can send clients here
             raft = node.start(around.apply(machine));
         }
-        final RaftReplica replica = new RaftReplica(raft, machine, options.members().size() == 1);
+        final RaftReplica replica = new RaftReplica(raft, machine, MmapStorage.upgradesByItself(options.dir()));
         final Coordinator coordinator =
             new Coordinator(replica, options.endsWithJobs(), options.lease(), replica::look, System::nanoTime);
         try {
-            final RequestLink link = serve(options, coordinator, peers);
+            replica.look(); // before the first request
+            final CompletableFuture<RequestLink> link = new CompletableFuture<>(); // it is asked before open returns
+            final Supplier<SealStatus> seal = () -> link.join().sealStatus().plus(opened.peers.sealStatus());
+            final RequestHandler requests = new GroupRequests(raft, replica, opened.advertised,
+                () -> status(raft.metrics(), opened.standing, seal.get()),
+                coordinator.handler());
+            final Endpoint endpoint = Endpoint.parse(options.link());
+            link.complete(RequestLink.open(endpoint.host(), endpoint.port(), AeronConfig.defaultDirectoryBase(),
+                options.clusterKey(), KeyReport.answering(seal, requests)));
             coordinator.start();
-            return new CoordinatorNode(raft, coordinator, link);
+            return new CoordinatorNode(raft, coordinator, link.join(), opened);
         } catch (RuntimeException | Error e) {
             raft.close();
             throw e;
         }
     }
 
-    private static RequestLink serve(Options options, Coordinator coordinator, AeronTransport peers) {
-        final Endpoint endpoint = Endpoint.parse(options.link());
-        final CompletableFuture<RequestLink> link = new CompletableFuture<>(); // its thread starts before open returns
-        link.complete(RequestLink.open(endpoint.host(), endpoint.port(), AeronConfig.defaultDirectoryBase(),
-            options.clusterKey(),
-            KeyReport.answering(() -> link.join().sealStatus().plus(peers.sealStatus()), coordinator.handler())));
-        return link.join();
+    /** Says what the start did to the directory, and whether this one votes: a line each, for the operator. */
+    public List<String> notices() {
+        return opened.notices;
+    }
+
+    /** Where its peers reach this one. */
+    public String raftAddress() {
+        return opened.raftAddress;
+    }
+
+    /** Whether this one votes and counts in its group. */
+    public boolean votes() {
+        return raft.status().voter();
+    }
+
+    /** Whether its log names the members; a newcomer's does once the group has listed it. */
+    public boolean hasMembers() {
+        return raft.status().members().index() > 0;
+    }
+
+    /** Lets another coordinator lead, if this one does and its group can. A stop then costs no election. */
+    public void handOver() {
+        if (raft.leadership().level() >= Levels.MEMBERS && raft.status().role() == Role.LEADER) {
+            raft.handOver(OptionalInt.empty(), CoordinatorParts.ELECTION_TIMEOUT);
+        }
     }
 
     /** Where workers and clients ask this one. */
@@ -139,5 +231,9 @@ public final class CoordinatorNode implements AutoCloseable {
     public void close() {
         link.close();
         coordinator.close();
+    }
+
+    private static NodeStatus status(RaftMetrics metrics, Storage.Standing opened, SealStatus seal) {
+        return NodeStatus.of(metrics.status(), opened, seal, NodeStatus.Store.NONE, Hindrance.ofDisks(metrics));
     }
 }

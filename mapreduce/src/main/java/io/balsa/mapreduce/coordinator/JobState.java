@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.mapreduce.data.StoredPlan;
+import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
+import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Ended;
@@ -23,8 +26,11 @@ import io.balsa.mapreduce.wire.TaskKind;
  * @param message why it failed, empty unless it did
  */
 record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ended, String message) {
+    /** Stands in a map's assignment where the worker reads the job's plan. */
+    private static final Split PLANNED = new Split("", 0, 0);
+
     static JobState of(Submit submit) {
-        return new JobState(submit, Tasks.of(submit.splits().size()), Tasks.of(submit.reduces()), 0, Ended.RUNNING, "");
+        return new JobState(submit, Tasks.of(submit.maps()), Tasks.of(submit.reduces()), 0, Ended.RUNNING, "");
     }
 
     long id() {
@@ -37,7 +43,7 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
 
     /** Whether all tasks are done, and their outputs wait for their names. */
     boolean isPublishing() {
-        return isRunning() && reduces.isDone();
+        return isRunning() && (submit.isMapOnly() ? maps : reduces).isDone();
     }
 
     Tasks tasks(TaskKind kind) {
@@ -96,18 +102,27 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
     /** What a worker needs in order to run this attempt. */
     Answer assignment(AttemptId id) {
         return switch (id.kind()) {
-            case MAP -> new Answer.RunMap(id, submit.flags(), submit.spec(), submit.splits().get(id.task()));
+            case MAP -> new Answer.RunMap(id, submit.flags(), submit.spec(),
+                submit.spec().plan().isPresent() ? PLANNED : submit.splits().get(id.task()));
             case REDUCE -> new Answer.RunReduce(id, submit.flags(), submit.spec(), runs(id.task()));
         };
     }
 
-    /** What the reduces wrote. */
+    /** How much the job reads. */
+    InputSize input() {
+        return submit.spec().plan().map(StoredPlan::input).orElseGet(() -> new InputSize(
+            (int) submit.splits().stream().filter(split -> split.from() == 0).count(),
+            submit.splits().stream().mapToLong(Split::length).sum()));
+    }
+
+    /** What the reduces wrote, or the maps of a job without reduces. */
     List<OutputFile> outputs() {
         final List<OutputFile> outputs = new ArrayList<>();
-        for (final Task task : reduces.tasks()) {
-            if (task.result().orElse(null) instanceof Request.ReduceDone done) {
-                outputs.addAll(done.outputs());
-            }
+        for (final Task task : (submit.isMapOnly() ? maps : reduces).tasks()) {
+            task.result().ifPresent(done -> outputs.addAll(switch (done) {
+                case Request.MapDone map -> List.of(map.asOutput());
+                case Request.ReduceDone reduce -> reduce.outputs();
+            }));
         }
         return outputs;
     }
@@ -124,7 +139,7 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
             if (!(map.result().orElse(null) instanceof Request.MapDone done)) {
                 throw new IllegalStateException("reduce " + reduce + " is handed out and a map is not done");
             }
-            runs.add(done.runs().get(reduce));
+            runs.add(done.runs().get(submit.spec().isIndexed() ? 0 : reduce));
         }
         return runs;
     }

@@ -55,6 +55,7 @@ final class JobStateMachine implements StateMachine<Answer> {
             case Request.Cancel cancel -> cancel(cancel.job());
             case Request.Expire expire -> expire(expire.attempt());
             case Request.Published published -> published(published);
+            case Request.Forget forget -> forget(forget.job());
         };
     }
 
@@ -145,7 +146,7 @@ final class JobStateMachine implements StateMachine<Answer> {
     /** A map that wrote for another number of reduces is none of this job's, whatever it says. */
     private static boolean fits(JobState job, Request.Done done) {
         return switch (done) {
-            case Request.MapDone map -> map.runs().size() == job.reduces().count();
+            case Request.MapDone map -> map.runs().size() == job.submit().runsOfMap();
             case Request.ReduceDone reduce -> true;
         };
     }
@@ -224,6 +225,14 @@ final class JobStateMachine implements StateMachine<Answer> {
         }
         final String failure = published.failure();
         jobs = jobs.with(found.get().ended(failure.isEmpty() ? Ended.DONE : Ended.FAILED, failure));
+        return Answer.Heard.ACCEPTED;
+    }
+
+    private Answer forget(long id) {
+        if (jobs.find(id).filter(job -> !job.isRunning()).isEmpty()) {
+            return Answer.Heard.STALE;
+        }
+        jobs = jobs.without(id);
         return Answer.Heard.ACCEPTED;
     }
 

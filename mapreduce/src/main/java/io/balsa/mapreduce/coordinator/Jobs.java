@@ -56,12 +56,20 @@ record Jobs(PSortedMap<Long, JobState> byOrder, PSortedMap<Claimant, LastClaim> 
     }
 
     Jobs with(JobState job) {
+        return new Jobs(byOrder.plus(orderOf(job.id()), job), claims);
+    }
+
+    Jobs without(long id) {
+        return new Jobs(byOrder.minus(orderOf(id)), claims);
+    }
+
+    private Long orderOf(long id) {
         for (final Map.Entry<Long, JobState> entry : byOrder.entrySet()) {
-            if (entry.getValue().id() == job.id()) {
-                return new Jobs(byOrder.plus(entry.getKey(), job), claims);
+            if (entry.getValue().id() == id) {
+                return entry.getKey();
             }
         }
-        throw new IllegalStateException("job " + JobId.format(job.id()) + " is not here");
+        throw new IllegalStateException("job " + JobId.format(id) + " is not here");
     }
 
     Jobs claimed(Claimant claimant, long number, long index) {

@@ -41,10 +41,13 @@ import org.pcollections.TreePVector;
  *   task:   issued, voided, failures, avoid, running (number, worker, slot, claim), result
  *   result: 0, or 1, attempt, sums, and runs (bytes, crc) or outputs (name, temporary, bytes)
  * </pre>
+ * Format 2 has the same fields. It is written only while some job has a plan, which takes level 3: such a job has no
+ * splits, and its plan tells the number of its maps and their runs.
  */
 final class JobsSnapshot {
     private static final int MAGIC = 0x4D524A53;
     private static final int FORMAT = 1;
+    private static final int FORMAT_WITH_PLANS = 2;
     private static final String DAMAGED = "; it is damaged, rebuild this node from its peers";
 
     private JobsSnapshot() {
@@ -53,7 +56,8 @@ final class JobsSnapshot {
     static void write(Jobs jobs, OutputStream stream) throws IOException {
         final DataOutputStream out = new DataOutputStream(stream);
         out.writeInt(MAGIC);
-        out.writeInt(FORMAT);
+        out.writeInt(jobs.byOrder().values().stream().anyMatch(job -> job.submit().spec().plan().isPresent())
+            ? FORMAT_WITH_PLANS : FORMAT);
         out.writeInt(jobs.byOrder().size());
         for (final Map.Entry<Long, JobState> entry : jobs.byOrder().entrySet()) {
             out.writeLong(entry.getKey());
@@ -83,9 +87,9 @@ final class JobsSnapshot {
             throw new IOException("the snapshot is not one of jobs; is the directory another service's?");
         }
         final int format = in.readInt();
-        if (format != FORMAT) {
-            throw new IOException("the snapshot is in format " + format + ", this version reads format " + FORMAT
-                + "; upgrade this node");
+        if (format != FORMAT && format != FORMAT_WITH_PLANS) {
+            throw new IOException("the snapshot is in format " + format + ", this version reads formats up to "
+                + FORMAT_WITH_PLANS + "; upgrade this node");
         }
         PSortedMap<Long, JobState> jobs = TreePMap.empty();
         for (int left = in.readInt(); left > 0; left--) {
@@ -140,13 +144,13 @@ final class JobsSnapshot {
         final int losses = in.readInt();
         final Ended ended = Ended.ofCode(in.readByte());
         final String message = readText(in);
-        final Tasks maps = readTasks(id, TaskKind.MAP, splits.size(), in);
+        final Submit submit = new Submit(id, reduces, maxAttempts, flags, splits, spec);
+        final Tasks maps = readTasks(id, TaskKind.MAP, submit.maps(), in);
         if (!maps.tasks().stream().flatMap(map -> map.result().stream())
-            .allMatch(done -> done instanceof Request.MapDone map && map.runs().size() == reduces)) {
+            .allMatch(done -> done instanceof Request.MapDone map && map.runs().size() == submit.runsOfMap())) {
             throw new IOException("the snapshot holds a map without a run for each reduce" + DAMAGED);
         }
-        return new JobState(new Submit(id, reduces, maxAttempts, flags, splits, spec), maps,
-            readTasks(id, TaskKind.REDUCE, reduces, in), losses, ended, message);
+        return new JobState(submit, maps, readTasks(id, TaskKind.REDUCE, reduces, in), losses, ended, message);
     }
 
     private static Tasks readTasks(long job, TaskKind kind, int count, DataInputStream in) throws IOException {

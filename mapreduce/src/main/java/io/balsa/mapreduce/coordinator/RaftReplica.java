@@ -6,10 +6,12 @@ import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.raft.Completion;
+import io.balsa.raft.Leadership;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.spi.Levels;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** State on a Raft group: what was answered survives the loss of a minority, and of all processes. */
@@ -18,17 +20,19 @@ final class RaftReplica implements Replica {
 
     private final RaftNode<Answer> node;
     private final JobStateMachine machine;
-    private final boolean alone;
+    private volatile boolean alone;
+    private volatile boolean standsAside;
+    private final boolean founder;
     private volatile Leadership leadership = new Leadership(false, 0, "");
     /** The last term of its own in which this replica has applied all that was committed before. */
     private volatile long caughtUpIn;
     private volatile long askedIn;
 
-    /** @param alone whether the node is the only member of its group */
-    RaftReplica(RaftNode<Answer> node, JobStateMachine machine, boolean alone) {
+    /** @param founder as {@link io.balsa.raft.spi.Storage#upgradesByItself} of its directory */
+    RaftReplica(RaftNode<Answer> node, JobStateMachine machine, boolean founder) {
         this.node = node;
         this.machine = machine;
-        this.alone = alone;
+        this.founder = founder;
     }
 
     /**
@@ -43,8 +47,15 @@ final class RaftReplica implements Replica {
             catchUp(status.term());
         }
         leadership = new Leadership(leads && caughtUpIn == status.term(), status.term(),
-            address(status, status.leaderId()));
+            status.removed() ? "" : address(status, status.leaderId())); // a removed one hears of no other leader
+        alone = status.peers().isEmpty();
+        standsAside = status.removed() || !status.voter();
         return status;
+    }
+
+    /** Whether its state may be far too old to be shown: it was removed from the group, or does not vote yet. */
+    boolean standsAside() {
+        return standsAside;
     }
 
     private void catchUp(long term) {
@@ -88,7 +99,8 @@ final class RaftReplica implements Replica {
         if (code != RaftNode.ACCEPTED) {
             then.accept(code == RaftNode.TOO_LARGE
                 ? new Answer.Refused("what was sent is " + bytes.length + " bytes long, too much for the log; "
-                    + "let each task have more of the input") : ASK_AGAIN);
+                    + "give fewer options, inputs or counters")
+                : ASK_AGAIN);
         }
     }
 
@@ -100,6 +112,16 @@ final class RaftReplica implements Replica {
     @Override
     public Leadership leadership() {
         return leadership;
+    }
+
+    @Override
+    public int level() {
+        return node.leadership().level();
+    }
+
+    @Override
+    public boolean mayRise() {
+        return level() == Levels.FIRST && (founder || jobs().byOrder().isEmpty());
     }
 
     @Override

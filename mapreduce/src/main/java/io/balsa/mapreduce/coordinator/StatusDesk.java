@@ -5,11 +5,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.data.Warnings;
+import io.balsa.mapreduce.task.MapWarning;
+import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.Sums;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -62,7 +65,7 @@ final class StatusDesk {
         final Sums all = maps.plus(reduces);
         return new JobStatus(job.id(), job.submit().spec().decode().name(), job.ended(), "",
             phase(job, TaskKind.MAP, maps, nowNs), phase(job, TaskKind.REDUCE, reduces, nowNs), job.losses(),
-            workers(job), ageMs, etaMs(job, ageMs), skipped(job), all.counters(), warnings(job), "")
+            workers(job), ageMs, etaMs(job, ageMs), skipped(job), all.counters(), warnings(job), "", job.input())
             .withReport(job.message());
     }
 
@@ -120,13 +123,22 @@ final class StatusDesk {
     /** The first of each file: all maps that read one may say the same. */
     private static List<String> warnings(JobState job) {
         final Map<String, String> byFile = new LinkedHashMap<>();
+        final List<Split> splits = job.submit().splits();
+        long further = 0;
         for (int map = 0; map < job.maps().count(); map++) {
-            final String file = job.submit().splits().get(map).file();
-            job.maps().get(map).result().stream().flatMap(done -> done.sums().examples().stream())
-                .flatMap(example -> Sums.warningOf(example).stream())
-                .forEach(warning -> byFile.putIfAbsent(file, warning));
+            for (final String example : job.maps().get(map).result().map(Request.Done::sums).orElse(Sums.NONE)
+                .examples()) {
+                final Optional<MapWarning> found = MapWarning.of(example);
+                if (found.isPresent()) {
+                    final MapWarning warning = found.get();
+                    // The lab's maps name no file, since each has its own.
+                    final String file = splits.isEmpty() ? warning.file() : splits.get(map).file();
+                    byFile.putIfAbsent(file.isEmpty() ? warning.text() : file, warning.text());
+                    further += warning.more();
+                }
+            }
         }
-        return Warnings.some(byFile);
+        return Warnings.some(byFile, further);
     }
 
     private static int workers(JobState job) {

@@ -13,12 +13,15 @@
  * nor do claims that find no task: a task costs two entries, its claim and its report.
  *
  * <p>Payload stays out of the log. It holds the names, lengths and checksums of files; those are on a file system that
- * all processes see.
+ * all processes see. From level 3 on so is the list of a job's inputs, and a job's state is linear in its maps plus its
+ * reduces. Below that level, and in the lab, it holds a run for each map and reduce.
  *
  * <h2>Reasons</h2>
  * <ul>
  * <li>A worker that dies together with the leader is noticed up to one lease later: the price of unreplicated leases. A
  * pause of the leader extends all leases.
+ * <li>The leader refuses jobs that would fill its heap ({@code Admission}), and proposes to forget ended ones. The
+ * state machine cannot decide either, since heaps differ.
  * <li>Every request is idempotent, so there are no sessions. Submitters draw job ids, slots number their claims, and
  * reports name their attempt. A late copy of a claim gets no task, since no worker would run it.
  * <li>A claim without a task waits at the leader, so reduces start as soon as the last map ends.

@@ -2,20 +2,19 @@ package io.balsa.mapreduce.data;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.JobSpec;
-import io.balsa.mapreduce.data.input.Splits;
+import io.balsa.mapreduce.data.input.InputFiles;
+import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.mapreduce.task.Split;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Removes what a job keeps until its end: its folder for intermediate files, and outputs that were not published. */
@@ -26,10 +25,10 @@ public final class JobFolder {
     private JobFolder() {
     }
 
-    /** Cuts a job's input as {@link Splits#of} does; where that fails, no copy of an input is left. */
-    static List<Split> cut(JobSpec spec, long jobId) {
+    /** Plans a job's input as {@link InputPlan#of} does; where that fails, no copy of an input is left. */
+    static InputPlan plan(JobSpec spec, long jobId) {
         try {
-            return Splits.of(spec, JobFiles.workDir(spec, jobId));
+            return InputPlan.of(spec, JobFiles.workDir(spec, jobId), InputFiles.LOCAL);
         } catch (final RuntimeException | Error e) {
             removeAtLast(spec, jobId);
             throw e;
@@ -39,8 +38,11 @@ public final class JobFolder {
     /** Removes all of it, or tells the logger what is left. May be repeated, by any process that sees the folders. */
     public static void removeAtLast(JobSpec spec, long jobId) {
         try {
-            remove(spec, jobId);
-            removeUnpublished(Path.of(spec.outDir()), jobId);
+            try {
+                remove(spec, jobId);
+            } finally {
+                removeUnpublished(Path.of(spec.outDir()), jobId);
+            }
         } catch (final IOException | UncheckedIOException e) {
             GuardedLogger.of(JobFolder.class).log(System.Logger.Level.WARNING, "files of job " + spec.name()
                 + " are left in " + JobFiles.workDir(spec, jobId) + " or " + spec.outDir() + ": " + e
@@ -52,11 +54,25 @@ public final class JobFolder {
     private static void remove(JobSpec spec, long jobId) throws IOException {
         final Path work = JobFiles.workDir(spec, jobId);
         removeTree(work);
+        removeSubmitted(JobFiles.submittedDir(spec, jobId));
         if (work.getParent().equals(Path.of(spec.outDir(), OWN_FOLDER)) && Files.isDirectory(work.getParent())) {
             try {
                 Files.deleteIfExists(work.getParent());
-            } catch (final DirectoryNotEmptyException e) {
-                // other jobs are there
+            } catch (final FileSystemException e) {
+                // other jobs are there, or it belongs to another account
+            }
+        }
+    }
+
+    private static void removeSubmitted(Path folder) throws IOException {
+        try {
+            removeTree(folder);
+        } catch (final FileSystemException e) {
+            // Under a sticky bit only the submitter may remove the folder itself, which is empty by now.
+            try (Stream<Path> left = Files.list(folder)) {
+                if (left.findAny().isPresent()) {
+                    throw e;
+                }
             }
         }
     }
@@ -73,7 +89,8 @@ public final class JobFolder {
         }
     }
 
-    private static void removeTree(Path root) throws IOException {
+    /** Removes a folder with all below it, if it is there. Follows no link. */
+    public static void removeTree(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }

@@ -17,8 +17,9 @@ import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.LongCombiner;
 import io.balsa.mapreduce.Partitioner;
+import io.balsa.mapreduce.data.input.InputFiles;
+import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.input.SplitReader;
-import io.balsa.mapreduce.data.input.Splits;
 import io.balsa.mapreduce.data.map.LongTable;
 import io.balsa.mapreduce.data.map.MapSink;
 import io.balsa.mapreduce.data.map.Mapping;
@@ -33,7 +34,6 @@ import io.balsa.mapreduce.data.scope.TaskScope;
 import io.balsa.mapreduce.data.segment.MemorySegments;
 import io.balsa.mapreduce.data.segment.SegmentMerge;
 import io.balsa.mapreduce.task.SkippedRecord;
-import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
 
@@ -45,14 +45,14 @@ public final class MemoryRun {
     private final JobSpec spec;
     private final int threads;
     private final long jobId = new SecureRandom().nextLong();
-    private final List<Split> splits;
+    private final InputPlan plan;
     private final Queue<Tabulation> tables = new ConcurrentLinkedQueue<>();
 
     /** @param threads how many tasks run at a time */
     public MemoryRun(JobSpec spec, int threads) {
         this.threads = threads;
-        splits = JobFolder.cut(spec, jobId);
-        this.spec = Splits.withFolder(spec, splits);
+        plan = JobFolder.plan(spec, jobId);
+        this.spec = plan.spec();
     }
 
     /** What one thread has counted. */
@@ -65,7 +65,7 @@ public final class MemoryRun {
 
         Tabulation(JobCode code, TaskControl control) throws Exception {
             scope = new TaskScope("job " + spec.name(), spec, control);
-            mapping = new Mapping(spec, control, scope);
+            mapping = new Mapping(spec, InputFiles.LOCAL, control, scope);
             final Partitioner partitioner = code.partitioner();
             partitioner.open(scope);
             table = new LongTable(spec.taskMemory() - SplitReader.memoryOf(spec),
@@ -119,7 +119,7 @@ public final class MemoryRun {
                 throw new InvalidJobException("job " + spec.name() + " has no combiner of numbers, which running in "
                     + "memory needs; run it with files");
             }
-            Crew.run(threads, splits.size(), (split, control) -> map(split, code, control));
+            Crew.run(threads, plan.maps().size(), (split, control) -> map(split, code, control));
             final List<Tabulation> tabulations = List.copyOf(tables);
             Crew.run(threads, tabulations.size(), (index, control) -> drain(tabulations.get(index)));
             final MemoryLines[] lines = new MemoryLines[spec.reduces()];
@@ -140,7 +140,7 @@ public final class MemoryRun {
             if (table == null) {
                 table = new Tabulation(code, control);
             }
-            table.mapping.run(splits.get(split), code, table.sink);
+            table.mapping.run(plan.maps().get(split), code, table.sink);
         } catch (final Ending e) {
             throw e.end();
         } catch (final TaskException e) {
@@ -200,6 +200,7 @@ public final class MemoryRun {
         }
         final List<String> warnings = Warnings.some(byFile);
         Warnings.log(warnings);
-        return new JobResult(List.of(), counters, recordsIn, recordsOut, skipped, warnings);
+        return new JobResult(List.of(), counters, recordsIn, recordsOut, skipped, warnings, plan.files(),
+            plan.bytes());
     }
 }

@@ -1,38 +1,38 @@
 package io.balsa.mapreduce.data;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+
+import io.balsa.mapreduce.task.JobFiles;
 
 /**
  * Remembers in an output directory which further outputs a job has left there, so that the next job removes them and no
  * other file. Outputs of reduces need no memory: their numbers tell. There is no list where there are no such outputs.
  */
 final class NamedOutputs {
-    private static final String LIST = ".mr-named-outputs";
+    private static final String LIST = JobFiles.NAMED_OUTPUTS;
     private static final Pattern NAME = Pattern.compile("(?!mr-out-)[A-Za-z0-9_-]{1,100}-out-\\d{1,9}");
 
-    private final Path directory;
+    private final OutputFolder folder;
     private final TreeSet<String> before;
 
-    private NamedOutputs(Path directory, TreeSet<String> before) {
-        this.directory = directory;
+    private NamedOutputs(OutputFolder folder, TreeSet<String> before) {
+        this.folder = folder;
         this.before = before;
     }
 
     /** Reads what the job before has left. */
-    static NamedOutputs in(Path directory) throws IOException {
-        final Path list = directory.resolve(LIST);
+    static NamedOutputs in(OutputFolder folder) throws IOException {
         final TreeSet<String> names = new TreeSet<>();
-        if (Files.exists(list)) {
-            Files.readString(list).lines().filter(name -> NAME.matcher(name).matches()).forEach(names::add);
+        if (folder.length(LIST).isPresent()) {
+            new String(folder.read(LIST), StandardCharsets.UTF_8).lines()
+                .filter(name -> NAME.matcher(name).matches()).forEach(names::add);
         }
-        return new NamedOutputs(directory, names);
+        return new NamedOutputs(folder, names);
     }
 
     /** Remembers outputs before they get their names: those of a job that is cut off now are still known. */
@@ -47,7 +47,7 @@ final class NamedOutputs {
         final TreeSet<String> kept = named(outputs);
         for (final String name : before) {
             if (!kept.contains(name)) {
-                Files.deleteIfExists(directory.resolve(name));
+                folder.delete(name);
             }
         }
         write(kept);
@@ -60,13 +60,13 @@ final class NamedOutputs {
     }
 
     private void write(TreeSet<String> names) throws IOException {
-        final Path list = directory.resolve(LIST);
         if (names.isEmpty()) {
-            Files.deleteIfExists(list);
+            folder.delete(LIST);
             return;
         }
-        final Path next = directory.resolve(LIST + ".next");
-        Files.writeString(next, String.join("\n", names) + "\n", StandardCharsets.UTF_8);
-        Files.move(next, list, StandardCopyOption.ATOMIC_MOVE);
+        try (OutputStream next = folder.create(LIST + ".next")) {
+            next.write((String.join("\n", names) + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        folder.rename(LIST + ".next", LIST);
     }
 }

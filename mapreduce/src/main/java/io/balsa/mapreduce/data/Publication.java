@@ -1,20 +1,18 @@
 package io.balsa.mapreduce.data;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.OutputFile;
 
 /** Gives outputs of accepted attempts their names. */
@@ -25,10 +23,12 @@ public final class Publication {
     }
 
     /**
-     * Renames all outputs of a job, removes further outputs that the job before has left, and makes that durable. May
-     * be repeated after it was cut off in its midst: an output that is gone under its temporary name and there under
-     * its own, with its length, was renamed before. Where all were, nothing is removed: a later job may have written
-     * to the directory meanwhile.
+     * Renames all outputs of a job, removes further outputs that the job before has left, and makes that durable.
+     * {@code _SUCCESS} is durably gone before the first output is replaced, and back after the last one is durable.
+     *
+     * <p>May be repeated after it was cut off in its midst: an output that is gone under its temporary name and there
+     * under its own, with its length, was renamed before. Where all were, nothing is removed: a later job may have
+     * written to the directory meanwhile.
      *
      * @param directory the job's output directory
      * @return the outputs under their own names
@@ -36,26 +36,56 @@ public final class Publication {
      *                     like one
      */
     public static List<Path> publish(Path directory, List<OutputFile> outputs) throws IOException {
-        final List<OutputFile> left = new ArrayList<>();
         for (final OutputFile output : outputs) {
             requirePlainNames(output);
-            if (Files.isDirectory(directory.resolve(output.name()))) {
-                throw new FileAlreadyExistsException(directory.resolve(output.name()).toString(), null,
+        }
+        publish(OutputFolder.of(directory), outputs);
+        return outputs.stream().map(output -> directory.resolve(output.name())).toList();
+    }
+
+    /** Publishes as {@link #publish(Path, List)} does, on any file system. Temporary names may lead into a folder. */
+    public static void publish(OutputFolder folder, List<OutputFile> outputs) throws IOException {
+        final List<OutputFile> left = new ArrayList<>();
+        for (final OutputFile output : outputs) {
+            if (folder.isFolder(output.name())) {
+                throw new FileAlreadyExistsException(folder.locate(output.name()), null,
                     "is a folder where an output must go");
             }
-            if (Files.exists(directory.resolve(output.temporary()))) {
+            if (folder.length(output.temporary()).isPresent()) {
                 left.add(output);
             } else {
-                requireRenamed(directory, output);
+                requireRenamed(folder, output);
             }
         }
         if (!left.isEmpty()) {
-            rename(directory, left, outputs.stream().map(OutputFile::name).toList());
+            rename(folder, left, outputs);
         }
-        try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-            entries.force(true);
+        folder.force();
+        if (!outputs.isEmpty()) {
+            mark(folder, outputs.getFirst());
         }
-        return outputs.stream().map(output -> directory.resolve(output.name())).toList();
+    }
+
+    /** The marker waits under a temporary name too, so a late repetition cannot mark the outputs of a later job. */
+    private static String waitingMarker(OutputFile first) {
+        return first.temporary() + JobFiles.SUCCESS;
+    }
+
+    private static void unmark(OutputFolder folder, OutputFile first) throws IOException {
+        folder.create(waitingMarker(first)).close();
+        if (folder.length(JobFiles.SUCCESS).isPresent()) {
+            folder.delete(JobFiles.SUCCESS);
+            folder.force();
+        }
+    }
+
+    private static void mark(OutputFolder folder, OutputFile first) throws IOException {
+        try {
+            folder.rename(waitingMarker(first), JobFiles.SUCCESS);
+        } catch (final NoSuchFileException e) {
+            // an earlier call has renamed it, and may have ended before that was durable
+        }
+        folder.force();
     }
 
     /** The names come from a worker's message, and must stay within the output directory. */
@@ -65,11 +95,24 @@ public final class Publication {
         }
     }
 
-    /** Returns an output that a job with more reduces has left: who reads mr-out-* would take it for a later one's. */
-    public static Optional<String> beyond(Path directory, int reduces) {
-        final String[] names = directory.toFile().list();
-        return names == null ? Optional.empty()
-            : Stream.of(names).filter(name -> reduce(name) >= reduces).findFirst();
+    /**
+     * Refuses a folder with outputs of a job that had more reduces: who reads mr-out-* would take them for this job's.
+     *
+     * @throws InvalidJobException which names one of them
+     */
+    public static void requireNoneBeyond(OutputFolder folder, int reduces) {
+        try {
+            beyond(folder, reduces).ifPresent(name -> {
+                throw new InvalidJobException(folder.locate("") + " holds " + name
+                    + " of a job with more reduces; remove it, or choose another folder");
+            });
+        } catch (final IOException e) {
+            throw new InvalidJobException("output " + folder.locate("") + " cannot be used: " + Reason.of(e), e);
+        }
+    }
+
+    private static Optional<String> beyond(OutputFolder folder, int reduces) throws IOException {
+        return folder.names().stream().filter(name -> reduce(name) >= reduces).findFirst();
     }
 
     /** Returns the reduce whose output has this name, -1 if none has. */
@@ -78,48 +121,50 @@ public final class Publication {
         return output.matches() ? Integer.parseInt(output.group(1)) : -1;
     }
 
-    private static void rename(Path directory, List<OutputFile> left, List<String> names) throws IOException {
+    private static void rename(OutputFolder folder, List<OutputFile> left, List<OutputFile> outputs)
+        throws IOException {
+        final List<String> names = outputs.stream().map(OutputFile::name).toList();
         final Optional<String> other =
-            beyond(directory, 1 + names.stream().mapToInt(Publication::reduce).max().orElse(-1));
+            beyond(folder, 1 + names.stream().mapToInt(Publication::reduce).max().orElse(-1));
         if (other.isPresent()) {
-            throw new FileAlreadyExistsException(directory.resolve(other.get()).toString(), null,
+            throw new FileAlreadyExistsException(folder.locate(other.get()), null,
                 "was written meanwhile by a job with more reduces");
         }
-        final NamedOutputs named = NamedOutputs.in(directory);
+        final NamedOutputs named = NamedOutputs.in(folder);
         named.add(names);
-        final List<Path> renamed = new ArrayList<>();
+        unmark(folder, outputs.getFirst());
+        final List<String> renamed = new ArrayList<>();
         try {
             for (final OutputFile output : left) {
                 if (output == left.getLast()) {
                     named.keepOnly(names); // before it: when no output is left to be renamed, nothing else is to do
                 }
-                rename(directory, output);
-                renamed.add(directory.resolve(output.name()));
+                rename(folder, output);
+                renamed.add(output.name());
             }
         } catch (final NoSuchFileException e) {
             throw e; // another coordinator was faster, and what has these names now may be a later job's
         } catch (final IOException e) {
-            for (final Path part : renamed) {
-                Files.deleteIfExists(part);
+            for (final String part : renamed) {
+                folder.delete(part);
             }
+            folder.delete(waitingMarker(outputs.getFirst()));
             throw e;
         }
     }
 
-    private static void rename(Path directory, OutputFile output) throws IOException {
+    private static void rename(OutputFolder folder, OutputFile output) throws IOException {
         try {
-            Files.move(directory.resolve(output.temporary()), directory.resolve(output.name()),
-                StandardCopyOption.ATOMIC_MOVE);
+            folder.rename(output.temporary(), output.name());
         } catch (final NoSuchFileException e) {
-            requireRenamed(directory, output);
+            requireRenamed(folder, output);
         }
     }
 
     /** An output of another job may have the same name, and must not pass for one that was lost. */
-    private static void requireRenamed(Path directory, OutputFile output) throws IOException {
-        final Path target = directory.resolve(output.name());
-        if (!Files.exists(target) || Files.size(target) != output.bytes()) {
-            throw new NoSuchFileException(directory.resolve(output.temporary()).toString(), null,
+    private static void requireRenamed(OutputFolder folder, OutputFile output) throws IOException {
+        if (folder.length(output.name()).orElse(-1) != output.bytes()) {
+            throw new NoSuchFileException(folder.locate(output.temporary()), null,
                 "is not there; the output folder must be the same for all workers and coordinators");
         }
     }

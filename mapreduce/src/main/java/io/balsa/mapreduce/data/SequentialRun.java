@@ -7,7 +7,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,9 +23,10 @@ import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.LongCodec;
 import io.balsa.mapreduce.Partitioner;
+import io.balsa.mapreduce.data.input.InputFiles;
+import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.input.RecordConsumer;
 import io.balsa.mapreduce.data.input.SplitReader;
-import io.balsa.mapreduce.data.input.Splits;
 import io.balsa.mapreduce.data.map.Mapping;
 import io.balsa.mapreduce.data.reduce.ReduceOutputs;
 import io.balsa.mapreduce.data.reduce.Reducing;
@@ -34,6 +34,7 @@ import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.data.scope.Scoped;
 import io.balsa.mapreduce.data.scope.TaskScope;
+import io.balsa.mapreduce.streaming.Commands;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.ReduceTask;
 import io.balsa.mapreduce.task.SkippedRecord;
@@ -48,7 +49,7 @@ import io.balsa.mapreduce.task.TaskException;
  */
 public final class SequentialRun {
     private final JobSpec spec;
-    private final List<Split> splits;
+    private final InputPlan plan;
     private final TaskScope scope;
     private final List<TreeMap<byte[], List<byte[]>>> groups = new ArrayList<>();
     private final List<SkippedRecord> skipped = new ArrayList<>();
@@ -57,9 +58,9 @@ public final class SequentialRun {
     private long recordsOut;
 
     public SequentialRun(JobSpec spec) {
-        splits = JobFolder.cut(spec, jobId);
-        this.spec = Splits.withFolder(spec, splits);
-        scope = new TaskScope("job " + spec.name(), spec, TaskControl.ALONE);
+        plan = JobFolder.plan(spec, jobId);
+        this.spec = plan.spec();
+        scope = new TaskScope("job " + spec.name(), this.spec, TaskControl.ALONE);
         for (int reduce = 0; reduce < spec.reduces(); reduce++) {
             groups.add(new TreeMap<>(Arrays::compareUnsigned));
         }
@@ -75,13 +76,17 @@ public final class SequentialRun {
             final Partitioner partitioner = code.partitioner();
             partitioner.open(scope);
             // The same files in the same order; how they are cut does not matter here.
-            final LinkedHashSet<String> files = new LinkedHashSet<>();
-            splits.stream().map(Split::file).forEach(files::add);
-            for (final String file : files) {
-                map(code, partitioner, file);
+            for (final Split split : plan.splits()) {
+                if (split.from() == 0) {
+                    final long length = split.stamp().orElseThrow().length();
+                    try (Commands commands = Commands.ofMap(spec, jobId, 0, TaskControl.ALONE)) {
+                        map(commands.addTo(code), partitioner, new Split(split.file(), 0, length, split.stamp()));
+                    }
+                }
             }
             final List<Path> outputs = reduce(code);
-            return new JobResult(outputs, scope.counters(), recordsIn, recordsOut, skipped);
+            return new JobResult(outputs, scope.counters(), recordsIn, recordsOut, skipped, List.of(), plan.files(),
+                plan.bytes());
         } catch (final Ending e) {
             throw new JobFailedException(e.getMessage(), e);
         } catch (final Exception e) {
@@ -91,11 +96,11 @@ public final class SequentialRun {
         }
     }
 
-    private void map(JobCode code, Partitioner partitioner, String file) throws Exception {
+    private void map(JobCode code, Partitioner partitioner, Split whole) throws Exception {
         final ByteMapper mapper = Mapping.mapper(code);
         mapper.open(scope);
         final Pairs output = new Pairs(partitioner);
-        for (final InputRecord record : records(file)) {
+        for (final InputRecord record : records(whole)) {
             recordsIn++;
             try {
                 mapper.map(record, output);
@@ -104,7 +109,7 @@ public final class SequentialRun {
                 if (skipped.size() >= spec.maxSkipped()) {
                     throw e;
                 }
-                skipped.add(new SkippedRecord(file, record.position(), Reason.of(e)));
+                skipped.add(new SkippedRecord(whole.file(), record.position(), Reason.of(e)));
             }
             output.drop();
         }
@@ -112,10 +117,11 @@ public final class SequentialRun {
         output.keep();
     }
 
-    private List<InputRecord> records(String file) throws IOException, TaskException {
+    private List<InputRecord> records(Split whole) throws IOException, TaskException {
+        final String file = whole.file();
         final List<InputRecord> records = new ArrayList<>();
-        if (!SplitReader.givesBytesOf(file, spec)) {
-            new SplitReader(new Split(file, 0, Long.MAX_VALUE), spec, TaskControl.ALONE).read(new RecordConsumer() {
+        if (!SplitReader.givesBytesOf(whole, spec)) {
+            new SplitReader(InputFiles.LOCAL, spec, TaskControl.ALONE).read(whole, new RecordConsumer() {
                 @Override
                 public void accept(InputRecord record) {
                     records.add(record(file, record.position(), Arrays.copyOfRange(record.array(), record.offset(),
@@ -129,7 +135,8 @@ public final class SequentialRun {
             });
             return records;
         }
-        final byte[] contents = Files.readAllBytes(Path.of(file));
+        final byte[] contents = Arrays.copyOf(Files.readAllBytes(Path.of(file)), Math.toIntExact(whole.length()));
+        SplitReader.checkUnchanged(InputFiles.LOCAL, whole, spec);
         if (spec.format() != InputFormat.LINES) {
             if (spec.format() == InputFormat.WHOLE_FILES || contents.length > 0) {
                 records.add(record(file, 0, contents, 0, contents.length));
@@ -194,9 +201,10 @@ public final class SequentialRun {
     private List<Path> reduce(JobCode code) throws Exception {
         final List<OutputFile> outputs = new ArrayList<>();
         for (int reduce = 0; reduce < spec.reduces(); reduce++) {
-            final ByteReducer reducer = Reducing.reducer(code);
             final ReduceTask task = new ReduceTask(jobId, reduce, 0, List.of(), spec);
-            try (ReduceOutputs files = new ReduceOutputs(task, scope)) {
+            try (ReduceOutputs files = new ReduceOutputs(task, scope);
+                 Commands commands = Commands.ofReduce(spec, jobId, reduce, TaskControl.ALONE)) {
+                final ByteReducer reducer = Reducing.reducer(commands.addTo(code));
                 reducer.open(scope);
                 for (final Map.Entry<byte[], List<byte[]>> group : groups.get(reduce).entrySet()) {
                     if (spec.sortValues()) {

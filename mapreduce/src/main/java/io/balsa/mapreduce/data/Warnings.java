@@ -15,11 +15,15 @@ public final class Warnings {
 
     /** Returns the first few warnings, and how many more files there are. */
     public static List<String> some(Map<String, String> byFile) {
-        final List<String> warnings = new ArrayList<>(byFile.values());
-        if (warnings.size() > Sums.MAX_EXAMPLES) {
-            final int more = warnings.size() - Sums.MAX_EXAMPLES;
-            warnings.subList(Sums.MAX_EXAMPLES, warnings.size()).clear();
-            warnings.add("the like holds for " + more + " more files");
+        return some(byFile, 0);
+    }
+
+    /** As {@link #some(Map)}, where a number of further files have warnings that are not at hand. */
+    public static List<String> some(Map<String, String> byFile, long further) {
+        final List<String> warnings = new ArrayList<>(byFile.values().stream().limit(Sums.MAX_EXAMPLES).toList());
+        final long more = byFile.size() - warnings.size() + further;
+        if (more > 0) {
+            warnings.add("the like holds for " + more + (more == 1 ? " more file" : " more files"));
         }
         return warnings;
     }

@@ -26,7 +26,7 @@ public final class Indexer implements JobDefinition {
         public void map(InputRecord record, MapOutput<String, String> output) {
             final String document = record.name();
             final Set<String> words = new HashSet<>();
-            LetterRuns.of(record.text(), words::add);
+            LetterRuns.of(record.text(), LetterRuns.endAtMarks(output), words::add);
             words.forEach(word -> output.emit(word, document));
         }
     }

@@ -44,6 +44,7 @@ public final class InvertedIndex implements JobDefinition {
             }
             final long shift = record.position() - record.offset();
             Words.letters(record.array(), record.offset(), record.offset() + record.length(),
+                LetterRuns.endAtMarks(output),
                 (bytes, offset, length) -> output.emit(bytes, offset, length,
                     value, 0, nameLength + LongCodec.encode(shift + offset, value, nameLength)));
         }

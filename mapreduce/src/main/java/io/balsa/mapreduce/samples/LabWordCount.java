@@ -22,7 +22,7 @@ public final class LabWordCount implements JobDefinition {
     public static final class Count implements Mapper<String, String> {
         @Override
         public void map(InputRecord record, MapOutput<String, String> output) {
-            LetterRuns.of(record.text(), word -> output.emit(word, "1"));
+            LetterRuns.of(record.text(), LetterRuns.endAtMarks(output), word -> output.emit(word, "1"));
         }
     }
 

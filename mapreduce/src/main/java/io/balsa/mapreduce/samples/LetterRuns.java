@@ -2,18 +2,34 @@ package io.balsa.mapreduce.samples;
 
 import java.util.function.Consumer;
 
-/** The lab's words in a string: its longest runs of letters. */
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.TaskContext;
+
+/**
+ * Finds words: the longest runs of letters, each letter with its combining marks, such as accents and the vowel signs
+ * of Hindi and Thai. In the lab, and in jobs that older workers may share, a mark ends a word.
+ */
 final class LetterRuns {
     private LetterRuns() {
     }
 
-    private static boolean isLetter(int character) {
-        // Most are of the small alphabet, and found without a look into Unicode's tables.
-        return character < 0x80 ? (character | 0x20) >= 'a' && (character | 0x20) <= 'z'
-            : Character.isLetter(character);
+    static boolean endAtMarks(TaskContext context) {
+        return context.isLab() || !Boolean.parseBoolean(context.option(JobSpec.MARKS_IN_WORDS, ""));
     }
 
-    static void of(String text, Consumer<String> words) {
+    static boolean isLetter(int character, boolean orMark) {
+        // Most are of the small alphabet, and found without a look into Unicode's tables.
+        return character < 0x80 ? (character | 0x20) >= 'a' && (character | 0x20) <= 'z'
+            : Character.isLetter(character) || orMark && isMark(character);
+    }
+
+    private static boolean isMark(int character) {
+        final int type = Character.getType(character);
+        return type == Character.NON_SPACING_MARK || type == Character.COMBINING_SPACING_MARK
+            || type == Character.ENCLOSING_MARK;
+    }
+
+    static void of(String text, boolean endAtMarks, Consumer<String> words) {
         final int length = text.length();
         int start = -1;
         int at = 0;
@@ -21,7 +37,7 @@ final class LetterRuns {
             final char unit = text.charAt(at);
             // A pair of surrogates is one character; looking for one only where there can be one keeps the rest fast.
             final int character = Character.isHighSurrogate(unit) ? text.codePointAt(at) : unit;
-            if (isLetter(character)) {
+            if (isLetter(character, start >= 0 && !endAtMarks)) {
                 if (start < 0) {
                     start = at;
                 }

@@ -21,9 +21,16 @@ public final class TypedWordCount implements JobDefinition {
 
     /** Emits 1 for each word. */
     public static final class Count implements Mapper<String, Long> {
+        private boolean hasBegun;
+        private boolean endAtMarks;
+
         @Override
         public void map(InputRecord record, MapOutput<String, Long> output) {
-            LetterRuns.of(record.text(), word -> output.emit(word, 1L));
+            if (!hasBegun) {
+                hasBegun = true;
+                endAtMarks = LetterRuns.endAtMarks(output);
+            }
+            LetterRuns.of(record.text(), endAtMarks, word -> output.emit(word, 1L));
         }
     }
 }

@@ -47,7 +47,7 @@ public final class WordCount implements JobDefinition {
                 Words.betweenSpaces(record.array(), record.offset(), end,
                     (bytes, offset, length) -> output.emit(bytes, offset, length, 1));
             } else {
-                Words.letters(record.array(), record.offset(), end,
+                Words.letters(record.array(), record.offset(), end, LetterRuns.endAtMarks(output),
                     (bytes, offset, length) -> output.emit(bytes, offset, length, 1));
             }
         }

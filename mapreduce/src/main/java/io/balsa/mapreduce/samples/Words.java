@@ -29,8 +29,8 @@ final class Words {
         void word(byte[] bytes, int offset, int length);
     }
 
-    /** Finds the longest runs of letters, as Unicode has them: the lab's words. */
-    static void letters(byte[] bytes, int from, int to, Found found) {
+    /** Finds the words of {@link LetterRuns}. */
+    static void letters(byte[] bytes, int from, int to, boolean endAtMarks, Found found) {
         int start = -1;
         int at = from;
         while (at < to) {
@@ -42,7 +42,7 @@ final class Words {
                 letter = ASCII_LETTER[next];
             } else {
                 length = sequenceLength(bytes, at, to);
-                letter = length > 1 && isLetter(bytes, at, length);
+                letter = length > 1 && isLetter(bytes, at, length, start >= 0 && !endAtMarks);
             }
             if (letter) {
                 if (start < 0) {
@@ -74,10 +74,11 @@ final class Words {
         return length;
     }
 
-    private static boolean isLetter(byte[] bytes, int at, int length) {
+    private static boolean isLetter(byte[] bytes, int at, int length, boolean orMark) {
         // Rare in most texts, hence by way of the library, which also knows what is too long or half a surrogate.
         final String character = new String(bytes, at, length, StandardCharsets.UTF_8);
-        return character.codePointCount(0, character.length()) == 1 && Character.isLetter(character.codePointAt(0));
+        return character.codePointCount(0, character.length()) == 1
+            && LetterRuns.isLetter(character.codePointAt(0), orMark);
     }
 
     /**

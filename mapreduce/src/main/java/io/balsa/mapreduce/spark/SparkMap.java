@@ -4,46 +4,60 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 
-import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.data.segment.RunPairs;
+import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;
+import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
-import io.balsa.mapreduce.task.Split;
-import io.balsa.mapreduce.task.Sums;
 import io.balsa.mapreduce.task.TaskException;
 import org.apache.spark.api.java.function.PairFlatMapFunction;
 import scala.Tuple2;
 
 /** Runs a map task as the local engine does, combined and in bounded memory, and gives its runs to Spark's shuffle. */
-final class SparkMap implements PairFlatMapFunction<Tuple2<Integer, String[]>, byte[], byte[]> {
+final class SparkMap implements PairFlatMapFunction<Tuple2<Integer, byte[]>, byte[], byte[]> {
     private static final long serialVersionUID = 1;
     private static final byte[] NOTHING = {};
 
-    private final byte[] job;
-    private final long jobId;
+    private final SentJob job;
 
-    SparkMap(JobSpec spec, long jobId) {
-        this.job = spec.encode();
-        this.jobId = jobId;
-    }
-
-    /** A split in what Spark can serialise. */
-    static Tuple2<Integer, String[]> element(int map, Split split) {
-        return new Tuple2<>(map, new String[] {split.file(), Long.toString(split.from()), Long.toString(split.to())});
+    SparkMap(SentJob job) {
+        this.job = job;
     }
 
     @Override
-    public Iterator<Tuple2<byte[], byte[]>> call(Tuple2<Integer, String[]> element) throws IOException, TaskException {
+    public Iterator<Tuple2<byte[], byte[]>> call(Tuple2<Integer, byte[]> element) throws IOException, TaskException {
         final TaskPlace place = new TaskPlace(job);
-        final String[] fields = element._2();
-        final Split split = new Split(fields[0], Long.parseLong(fields[1]), Long.parseLong(fields[2]));
-        final MapTask task = new MapTask(jobId, element._1(), place.attempt(), split, place.spec());
-        return new Pairs(task, new Tasks().runMap(task, place));
+        final MapTask task = task(element, place);
+        return new Pairs(task, run(task, place));
+    }
+
+    /** Runs a map of a job without reduces, uploads its output, and returns its {@link TaskReport}. */
+    byte[] writeOutput(Tuple2<Integer, byte[]> element) throws IOException, TaskException {
+        final TaskPlace place = new TaskPlace(job);
+        final MapTask task = task(element, place);
+        final MapResult result = run(task, place);
+        return report(place.upload(List.of(result.runs().getFirst().asOutput(job.id(), task.map()))), result);
+    }
+
+    private MapTask task(Tuple2<Integer, byte[]> element, TaskPlace place) throws IOException {
+        return new MapTask(job.id(), element._1(), place.attempt(), MapInput.decode(element._2()), place.spec());
+    }
+
+    private MapResult run(MapTask task, TaskPlace place) throws TaskException {
+        try {
+            return new Tasks(job.storage()).runMap(task, place);
+        } catch (final TaskException e) {
+            throw place.forDriver(e);
+        }
+    }
+
+    private static byte[] report(List<OutputFile> outputs, MapResult result) throws IOException {
+        return new TaskReport(outputs, result.sums().counters(), result.sums().recordsIn(), result.sums().recordsOut(),
+            result.warnings()).encode();
     }
 
     /** The pairs of all runs, one after the other, with the task's report before them. */
@@ -58,14 +72,7 @@ final class SparkMap implements PairFlatMapFunction<Tuple2<Integer, String[]>, b
         Pairs(MapTask task, MapResult result) throws IOException {
             this.task = task;
             runs = result.runs();
-            ahead = ShuffledPair.of(0, ShuffledPair.REPORT, task.map(), 0, NOTHING,
-                new TaskReport(List.of(), result.sums().counters(), result.sums().recordsIn(),
-                    result.sums().recordsOut(), warnings(task, result)).encode());
-        }
-
-        private static Map<String, String> warnings(MapTask task, MapResult result) {
-            return result.sums().examples().stream().flatMap(example -> Sums.warningOf(example).stream()).findFirst()
-                .map(warning -> Map.of(task.split().file(), warning)).orElse(Map.of());
+            ahead = ShuffledPair.of(0, ShuffledPair.REPORT, task.map(), 0, NOTHING, report(List.of(), result));
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.balsa.mapreduce.spark;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +22,10 @@ import scala.Tuple2;
 final class SparkReduce implements FlatMapFunction<Iterator<Tuple2<byte[], byte[]>>, byte[]> {
     private static final long serialVersionUID = 1;
 
-    private final byte[] job;
-    private final long jobId;
+    private final SentJob job;
 
-    SparkReduce(JobSpec spec, long jobId) {
-        this.job = spec.encode();
-        this.jobId = jobId;
+    SparkReduce(SentJob job) {
+        this.job = job;
     }
 
     /** Returns one {@link TaskReport}: this task's, and those of the map tasks that came with its pairs. */
@@ -34,24 +33,29 @@ final class SparkReduce implements FlatMapFunction<Iterator<Tuple2<byte[], byte[
     public Iterator<byte[]> call(Iterator<Tuple2<byte[], byte[]>> pairs) throws IOException, TaskException {
         final TaskPlace place = new TaskPlace(job);
         final JobSpec spec = place.spec();
-        final Path directory = JobFiles.makeWorkDir(spec, jobId);
+        final Path directory = JobFiles.makeWorkDir(spec, job.id());
         final int reduce = place.partition();
-        TaskReport report = TaskReport.NONE;
+        final List<TaskReport> reports = new ArrayList<>();
         final Run run;
         try (RunWriter writer = new RunWriter(directory, 0, reduce, 0)) {
             while (pairs.hasNext()) {
                 final byte[] pair = pairs.next()._1();
                 if (ShuffledPair.kind(pair) == ShuffledPair.REPORT) {
-                    report = report.plus(TaskReport.decode(pair, ShuffledPair.KEY));
+                    reports.add(TaskReport.decode(pair, ShuffledPair.KEY));
                 } else {
                     writer.append(pair, ShuffledPair.KEY, ShuffledPair.keyLength(pair), ShuffledPair.valueLength(pair));
                 }
             }
             run = writer.finish();
         }
-        final ReduceTask task = new ReduceTask(jobId, reduce, place.attempt(), List.of(run), spec);
-        final ReduceResult result = new Tasks().runReduce(task, place);
-        final TaskReport own = new TaskReport(result.outputs(), result.sums().counters(), 0, 0, Map.of());
-        return List.of(report.plus(own).encode()).iterator();
+        final ReduceTask task = new ReduceTask(job.id(), reduce, place.attempt(), List.of(run), spec);
+        final ReduceResult result;
+        try {
+            result = new Tasks().runReduce(task, place);
+        } catch (final TaskException e) {
+            throw place.forDriver(e);
+        }
+        reports.add(new TaskReport(place.upload(result.outputs()), result.sums().counters(), 0, 0, Map.of()));
+        return List.of(TaskReport.sum(reports).encode()).iterator();
     }
 }

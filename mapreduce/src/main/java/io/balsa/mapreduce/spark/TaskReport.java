@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,20 +23,22 @@ import io.balsa.mapreduce.task.OutputFile;
  */
 record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, long recordsOut,
                   Map<String, String> warnings) {
-    static final TaskReport NONE = new TaskReport(List.of(), Counters.NONE, 0, 0, Map.of());
-
     TaskReport {
         outputs = List.copyOf(outputs);
         warnings = Collections.unmodifiableMap(new TreeMap<>(warnings));
     }
 
-    TaskReport plus(TaskReport other) {
-        final List<OutputFile> both = new ArrayList<>(outputs);
-        both.addAll(other.outputs);
-        final Map<String, String> told = new TreeMap<>(warnings);
-        other.warnings.forEach(told::putIfAbsent);
-        return new TaskReport(both, counters.plus(other.counters), recordsIn + other.recordsIn,
-            recordsOut + other.recordsOut, told);
+    static TaskReport sum(List<TaskReport> reports) {
+        final List<OutputFile> outputs = new ArrayList<>();
+        final Map<String, String> warnings = new TreeMap<>();
+        Counters counters = Counters.NONE;
+        for (final TaskReport report : reports) {
+            outputs.addAll(report.outputs);
+            report.warnings.forEach(warnings::putIfAbsent);
+            counters = counters.plus(report.counters);
+        }
+        return new TaskReport(outputs, counters, reports.stream().mapToLong(TaskReport::recordsIn).sum(),
+            reports.stream().mapToLong(TaskReport::recordsOut).sum(), warnings);
     }
 
     byte[] encode() throws IOException {
@@ -45,18 +48,18 @@ record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, l
             out.writeLong(recordsOut);
             out.writeInt(outputs.size());
             for (final OutputFile output : outputs) {
-                out.writeUTF(output.name());
-                out.writeUTF(output.temporary());
+                writeText(out, output.name());
+                writeText(out, output.temporary());
                 out.writeLong(output.bytes());
             }
             out.writeInt(warnings.size());
             for (final Map.Entry<String, String> warning : warnings.entrySet()) {
-                out.writeUTF(warning.getKey());
-                out.writeUTF(warning.getValue());
+                writeText(out, warning.getKey());
+                writeText(out, warning.getValue());
             }
             out.writeInt(counters.values().size());
             for (final Map.Entry<String, Long> counter : counters.values().entrySet()) {
-                out.writeUTF(counter.getKey());
+                writeText(out, counter.getKey());
                 out.writeLong(counter.getValue());
             }
         }
@@ -71,17 +74,27 @@ record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, l
             final long recordsOut = in.readLong();
             final List<OutputFile> outputs = new ArrayList<>();
             for (int left = in.readInt(); left > 0; left--) {
-                outputs.add(new OutputFile(in.readUTF(), in.readUTF(), in.readLong()));
+                outputs.add(new OutputFile(readText(in), readText(in), in.readLong()));
             }
             final Map<String, String> warnings = new TreeMap<>();
             for (int left = in.readInt(); left > 0; left--) {
-                warnings.put(in.readUTF(), in.readUTF());
+                warnings.put(readText(in), readText(in));
             }
             final TreeMap<String, Long> counters = new TreeMap<>();
             for (int left = in.readInt(); left > 0; left--) {
-                counters.put(in.readUTF(), in.readLong());
+                counters.put(readText(in), in.readLong());
             }
             return new TaskReport(outputs, new Counters(counters), recordsIn, recordsOut, warnings);
         }
+    }
+
+    /** {@link DataOutputStream#writeUTF} ends at 65,535 bytes, and a job chooses the names of its counters. */
+    private static void writeText(DataOutputStream out, String text) throws IOException {
+        out.writeInt(text.length());
+        out.writeChars(text);
+    }
+
+    private static String readText(DataInputStream in) throws IOException {
+        return ByteBuffer.wrap(in.readNBytes(in.readInt() * Character.BYTES)).asCharBuffer().toString();
     }
 }

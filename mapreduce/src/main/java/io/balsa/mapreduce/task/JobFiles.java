@@ -13,7 +13,10 @@ import io.balsa.mapreduce.JobSpec;
  * Names of a job's files. What a task writes carries job, task and attempt in its path, so that attempts that nobody
  * waits for any more, of this job or an earlier one, never write what another attempt wrote or reads.
  * <pre>
- *   workDir/job-(job)/mr-(map)-(reduce).(attempt)         a run
+ *   workDir/job-(job)-submitted/plan-(checksum)           which map reads what
+ *   workDir/job-(job)-submitted/(anything else)           copies of jars, side files and pipes
+ *   workDir/job-(job)/map-(map).(attempt)                 a map's runs, with an index
+ *   workDir/job-(job)/mr-(map)-(reduce).(attempt)         a single run: in the lab, on Spark and below level 3
  *   workDir/job-(job)/(anything else).(attempt)           a task's own temporary files
  *   outDir/.(output).(job)-(attempt)                      an output that is not published yet
  *   outDir/mr-out-(reduce)                                a published output
@@ -22,6 +25,11 @@ import io.balsa.mapreduce.JobSpec;
  * Jobs are written as 16 hexadecimal digits.
  */
 public final class JobFiles {
+    /** The empty file in an output directory that says that the outputs there are all, and of one job. */
+    public static final String SUCCESS = "_SUCCESS";
+    /** The file in an output directory that lists the named outputs there. */
+    public static final String NAMED_OUTPUTS = ".mr-named-outputs";
+
     private static final FileAttribute<?> OWNERS =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
@@ -33,7 +41,12 @@ public final class JobFiles {
         return Path.of(spec.workDir(), "job-" + hex(jobId));
     }
 
-    /** Makes that directory, for its owner alone where the file system knows owners: it holds what the inputs do. */
+    /** The directory for what the submitter writes, who may have another account than the workers; removed likewise. */
+    public static Path submittedDir(JobSpec spec, long jobId) {
+        return Path.of(spec.workDir(), "job-" + hex(jobId) + "-submitted");
+    }
+
+    /** Makes the work directory, for its owner alone where files have owners: it holds what the inputs do. */
     public static Path makeWorkDir(JobSpec spec, long jobId) throws IOException {
         return makeWorkDir(workDir(spec, jobId));
     }
@@ -48,6 +61,16 @@ public final class JobFiles {
     /** The name of a run in the job's work directory. */
     public static String run(int map, int reduce, int attempt) {
         return "mr-" + map + "-" + reduce + "." + attempt;
+    }
+
+    /** The name of the file with all runs of a map in the job's work directory. */
+    public static String indexedRuns(int map, int attempt) {
+        return "map-" + map + "." + attempt;
+    }
+
+    /** The name of the job's plan in its {@link #submittedDir}. */
+    public static String plan(int checksum) {
+        return "plan-" + HexFormat.of().toHexDigits(checksum);
     }
 
     /** The name of a reduce task's output in the output directory. */

@@ -10,10 +10,20 @@ import io.balsa.mapreduce.JobSpec;
  * @param jobId   unique among all jobs that share directories
  * @param map     0 to M - 1
  * @param attempt unique for this task: the names of all files it writes carry it
+ * @param indexed whether it writes one indexed file, or one file for each reduce
  */
-public record MapTask(long jobId, int map, int attempt, Split split, JobSpec spec) {
-    /** Where this attempt writes its run for a reduce task. */
+public record MapTask(long jobId, int map, int attempt, MapInput input, JobSpec spec, boolean indexed) {
+    /** Makes a task that writes one file for each reduce. */
+    public MapTask(long jobId, int map, int attempt, MapInput input, JobSpec spec) {
+        this(jobId, map, attempt, input, spec, false);
+    }
+
+    /** Where this attempt writes its run for a reduce task, or its output if the job has no reduces. */
     public Path run(int reduce) {
-        return JobFiles.workDir(spec, jobId).resolve(JobFiles.run(map, reduce, attempt));
+        if (spec.reduces() == 0) {
+            return Path.of(spec.outDir(), JobFiles.temporary(JobFiles.output(map), jobId, attempt));
+        }
+        return JobFiles.workDir(spec, jobId)
+            .resolve(indexed ? JobFiles.indexedRuns(map, attempt) : JobFiles.run(map, reduce, attempt));
     }
 }

@@ -12,14 +12,22 @@ import io.balsa.mapreduce.JobSpec;
  * @param reduce  0 to R - 1
  * @param attempt unique for this task: the names of all files it writes carry it
  * @param runs    of each map task, in their order, what its accepted attempt wrote for this reduce task
+ * @param indexed whether each of those is an indexed file for all reduces
  */
-public record ReduceTask(long jobId, int reduce, int attempt, List<Run> runs, JobSpec spec) {
+public record ReduceTask(long jobId, int reduce, int attempt, List<Run> runs, JobSpec spec, boolean indexed) {
     public ReduceTask {
         runs = List.copyOf(runs);
     }
 
+    /** Makes a task whose runs are files of their own. */
+    public ReduceTask(long jobId, int reduce, int attempt, List<Run> runs, JobSpec spec) {
+        this(jobId, reduce, attempt, runs, spec, false);
+    }
+
     /** Where the run lies that a map task has for this one. */
     public Path run(int map) {
-        return JobFiles.workDir(spec, jobId).resolve(JobFiles.run(map, reduce, runs.get(map).attempt()));
+        final int writer = runs.get(map).attempt();
+        return JobFiles.workDir(spec, jobId)
+            .resolve(indexed ? JobFiles.indexedRuns(map, writer) : JobFiles.run(map, reduce, writer));
     }
 }

@@ -1,15 +1,28 @@
 package io.balsa.mapreduce.task;
 
+import java.util.Optional;
+
 /**
- * A part of the input that one map task reads: the lines that begin at {@code from} or behind it and before {@code to},
- * or the whole file.
+ * A piece of one input file: the lines that begin at {@code from} or behind it and before {@code to}, or the whole
+ * file.
  *
- * @param file an absolute path
- * @param from the first byte
- * @param to   behind the last byte; of a file that is read whole the length it had when the job was submitted
+ * @param file  an absolute path, or a URI
+ * @param from  the first byte
+ * @param to    behind the last byte; of a file that is read whole the length it had when the job was submitted
+ * @param stamp what the file must still be; empty in jobs of groups below level 3
  */
-public record Split(String file, long from, long to) {
+public record Split(String file, long from, long to, Optional<FileStamp> stamp) {
+    /** Makes a split without a stamp. */
+    public Split(String file, long from, long to) {
+        this(file, from, to, Optional.empty());
+    }
+
     public long length() {
         return to - from;
+    }
+
+    /** Returns this split as groups below level 3 store it. */
+    public Split withoutStamp() {
+        return new Split(file, from, to);
     }
 }

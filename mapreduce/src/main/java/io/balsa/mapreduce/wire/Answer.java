@@ -7,7 +7,7 @@ import io.balsa.mapreduce.task.Split;
 
 /** What a coordinator answers. */
 public sealed interface Answer {
-    /** To {@link Request.Claim}: run this map. */
+    /** To {@link Request.Claim}: run this map, over the split unless {@code spec} has a plan. */
     record RunMap(AttemptId attempt, JobFlags flags, EncodedSpec spec, Split split) implements Answer {
     }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.balsa.mapreduce.Counters;
+import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.Sums;
@@ -14,6 +15,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Answers as the messages of mapreduce.xml. */
 public final class AnswerCodec {
+    /** The size of the input follows the two phases as a third one, which older clients pass over. */
+    private static final int INPUT = 2;
+
     private AnswerCodec() {
     }
 
@@ -129,9 +133,14 @@ public final class AnswerCodec {
         for (final JobStatus job : seen.jobs()) {
             jobs.next().job(job.job()).ending(job.ended().encoded()).losses(job.losses()).workers(job.workers())
                 .ageMs(job.ageMs()).etaMs(job.etaMs());
-            final SeenEncoder.JobsEncoder.PhasesEncoder phases = jobs.phasesCount(2);
+            final boolean withInput = !job.input().equals(InputSize.UNKNOWN);
+            final SeenEncoder.JobsEncoder.PhasesEncoder phases = jobs.phasesCount(withInput ? INPUT + 1 : INPUT);
             phase(phases.next(), job.map());
             phase(phases.next(), job.reduce());
+            if (withInput) {
+                phase(phases.next(),
+                    new JobStatus.Phase(job.input().files(), 0, 0, 0, 0, job.input().bytes(), 0, 0, 0, -1, 0));
+            }
             final SeenEncoder.JobsEncoder.CountersEncoder counters =
                 jobs.countersCount(job.counters().values().size());
             job.counters().values().forEach((name, amount) -> counters.next().amount(amount).name(name));
@@ -174,9 +183,11 @@ public final class AnswerCodec {
                 final String text = example.text();
                 Sums.warningOf(text).ifPresentOrElse(warnings::add, () -> examples.add(text));
             }
+            final InputSize input = phases.size() > INPUT
+                ? new InputSize(phases.get(INPUT).tasks(), phases.get(INPUT).bytes()) : InputSize.UNKNOWN;
             final String name = job.name();
             jobs.add(new JobStatus(id, name, ended, "", phases.get(0), phases.get(1), losses, workers,
-                ageMs, etaMs, examples, Counters.of(counters), warnings, "").withReport(job.message()));
+                ageMs, etaMs, examples, Counters.of(counters), warnings, "", input).withReport(job.message()));
         }
         return new Answer.Seen(jobs);
     }

@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.wire;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** A coordinator, as workers and clients see it, wherever it runs. */
@@ -12,4 +13,9 @@ public interface Coordination {
      *         is asked again
      */
     CompletableFuture<Answer> ask(Request request);
+
+    /** Returns how long the caller waits for a service; zero for a coordinator that ends with this process. */
+    default Duration patience() {
+        return Duration.ZERO;
+    }
 }

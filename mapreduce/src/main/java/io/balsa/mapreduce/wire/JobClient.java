@@ -11,15 +11,14 @@ import java.util.function.Consumer;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.JobFolder;
+import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.Publication;
-import io.balsa.mapreduce.data.input.Splits;
-import io.balsa.mapreduce.task.JobFiles;
-import io.balsa.mapreduce.task.Split;
+import io.balsa.mapreduce.data.SubmittedFolder;
+import io.balsa.mapreduce.data.input.InputFiles;
+import io.balsa.mapreduce.data.input.InputPlan;
 
 /** What a client does with jobs. Each call waits for its answer; any thread. */
 public final class JobClient {
-    /** What the messages can count. */
-    private static final int MOST_TASKS = 65_534;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Coordination coordination;
@@ -36,19 +35,34 @@ public final class JobClient {
      * @throws CoordinatorUnavailable when nobody answers
      */
     public void submit(long id, JobSpec spec) {
+        final SubmittedFolder folder = new SubmittedFolder(spec, id);
         boolean refused = true;
+        boolean sent = false;
         try {
-            final List<Split> splits = Splits.of(spec, JobFiles.workDir(spec, id));
-            submit(id, Splits.withFolder(spec, splits), splits);
+            requireFolder(spec);
+            requireNoneBeyond(spec);
+            final InputPlan plan = InputPlan.of(spec, folder.path(), InputFiles.LOCAL);
+            if (spec.reduces() == 0) {
+                Publication.requireNoneBeyond(OutputFolder.of(Path.of(spec.outDir())), plan.maps().size());
+            }
+            if (!coordination.patience().isZero()) {
+                ask(new Request.Look(id)); // any answer will do: nothing is written for a service that is not there
+            }
+            sent = true;
+            new Submission(id, plan, folder, this::ask).send(coordination.patience());
             refused = false;
         } catch (CoordinatorUnavailable e) {
+            if (!sent) {
+                throw e;
+            }
             refused = false; // the job may run by now
-            final Path work = JobFiles.workDir(spec, id);
+            final Path work = folder.path();
             throw Files.exists(work) ? new CoordinatorUnavailable(e.getMessage() + "; its files are in " + work
                 + ": remove them if no coordinator knows job " + JobId.format(id)) : e;
         } finally {
             if (refused) {
-                JobFolder.removeAtLast(spec, id); // copies of inputs that can be read only once
+                JobFolder.removeAtLast(spec, id); // its plan, and its copies of jars and pipes
+                folder.removeIfEmpty();
             }
         }
     }
@@ -66,24 +80,6 @@ public final class JobClient {
                 throw (InterruptedException) new InterruptedException(e.getMessage()).initCause(e);
             }
             throw e;
-        }
-    }
-
-    private void submit(long id, JobSpec spec, List<Split> splits) {
-        require(splits.size() <= MOST_TASKS, "job " + spec.name() + " would have " + splits.size()
-            + " maps; let each have more of the input, " + MOST_TASKS + " can be");
-        require(spec.reduces() <= MOST_TASKS, "job " + spec.name() + " would have " + spec.reduces() + " reduces; "
-            + MOST_TASKS + " can be");
-        requireFolder(spec);
-        requireNoneBeyond(spec);
-        final Request submit = new Request.Submit(id, spec.reduces(), spec.maxAttempts(),
-            new JobFlags(spec.lab(), spec.backups()), splits, EncodedSpec.of(spec));
-        Answer answer = ask(submit);
-        if (answer instanceof Answer.Refused) {
-            answer = ask(submit); // a copy may have been refused for lack of room and a later one accepted: it is found
-        }
-        if (answer instanceof Answer.Refused(String why)) {
-            throw new InvalidJobException("job " + spec.name() + " was refused: " + why);
         }
     }
 
@@ -139,10 +135,9 @@ public final class JobClient {
      * @throws InvalidJobException if there is any in the job's output directory
      */
     public static void requireNoneBeyond(JobSpec spec) {
-        Publication.beyond(Path.of(spec.outDir()), spec.reduces()).ifPresent(name -> {
-            throw new InvalidJobException(spec.outDir() + " holds " + name
-                + " of a job with more reduces; remove it, or choose another folder");
-        });
+        if (spec.reduces() > 0) { // else the plan tells how many outputs there are
+            Publication.requireNoneBeyond(OutputFolder.of(Path.of(spec.outDir())), spec.reduces());
+        }
     }
 
     /** Tasks make it where it is missing; where they cannot, each would fail for a reason that tells less. */

@@ -3,6 +3,7 @@ package io.balsa.mapreduce.wire;
 import java.util.List;
 
 import io.balsa.mapreduce.Counters;
+import io.balsa.mapreduce.task.InputSize;
 
 /**
  * How a job is, as its coordinator sees it.
@@ -16,10 +17,19 @@ import io.balsa.mapreduce.Counters;
  * @param etaMs   how long it may last yet, judged by what is done; -1 if nothing can be said
  * @param warnings what may be wrong with the input, a line for each file, of some files
  * @param trace   where the job's code failed, several lines; else empty
+ * @param input   what the job reads
  */
 public record JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
                         int workers, long ageMs, long etaMs, List<String> skipped, Counters counters,
-                        List<String> warnings, String trace) {
+                        List<String> warnings, String trace, InputSize input) {
+    /** Without the size of the input. */
+    public JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
+                     int workers, long ageMs, long etaMs, List<String> skipped, Counters counters,
+                     List<String> warnings, String trace) {
+        this(job, name, ended, message, map, reduce, losses, workers, ageMs, etaMs, skipped, counters, warnings, trace,
+            InputSize.UNKNOWN);
+    }
+
     /** Without warnings and a trace. */
     public JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
                      int workers, long ageMs, long etaMs, List<String> skipped, Counters counters) {
@@ -30,13 +40,13 @@ public record JobStatus(long job, String name, Ended ended, String message, Phas
     public JobStatus withReport(String report) {
         final int end = report.indexOf('\n');
         return new JobStatus(job, name, ended, end < 0 ? report : report.substring(0, end), map, reduce, losses,
-            workers, ageMs, etaMs, skipped, counters, warnings, end < 0 ? "" : report.substring(end + 1));
+            workers, ageMs, etaMs, skipped, counters, warnings, end < 0 ? "" : report.substring(end + 1), input);
     }
 
     /** Returns this as a job that has failed, with the report that {@link #withReport} takes. */
     public JobStatus failed(String report) {
         return new JobStatus(job, name, Ended.FAILED, message, map, reduce, losses, workers, ageMs, etaMs, skipped,
-            counters, warnings, trace).withReport(report);
+            counters, warnings, trace, input).withReport(report);
     }
 
     /** Returns what {@link #withReport} was given. */

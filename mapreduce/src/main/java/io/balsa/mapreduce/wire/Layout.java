@@ -45,6 +45,7 @@ record Layout(int block, List<Layout> groups, int data) {
             case CancelDecoder.TEMPLATE_ID -> layout(CancelDecoder.BLOCK_LENGTH, NO_DATA);
             case ExpireDecoder.TEMPLATE_ID -> layout(ExpireDecoder.BLOCK_LENGTH, NO_DATA);
             case PublishedDecoder.TEMPLATE_ID -> layout(PublishedDecoder.BLOCK_LENGTH, 1);
+            case ForgetDecoder.TEMPLATE_ID -> layout(ForgetDecoder.BLOCK_LENGTH, NO_DATA);
             case RenewDecoder.TEMPLATE_ID -> layout(RenewDecoder.BLOCK_LENGTH, NO_DATA, ATTEMPT);
             case LookDecoder.TEMPLATE_ID -> layout(LookDecoder.BLOCK_LENGTH, NO_DATA);
             case RunMapDecoder.TEMPLATE_ID -> layout(RunMapDecoder.BLOCK_LENGTH, 2);

@@ -10,12 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
+import io.balsa.cli.group.Group;
+import io.balsa.cli.group.StatusAnswer;
 import io.balsa.raft.spi.TransportException;
 
 /**
@@ -29,13 +32,13 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** What is answered later than this is news to nobody: it has been asked thirty times since. */
     private static final Duration LATEST = Duration.ofSeconds(30);
 
-    private final List<Endpoint> addresses;
+    private final KnownCoordinators known;
     private final Duration patience;
     private final RequestLink link;
     private volatile Endpoint leader;
 
     private RemoteCoordination(List<Endpoint> addresses, Duration patience, RequestLink link) {
-        this.addresses = addresses;
+        this.known = new KnownCoordinators(addresses);
         this.patience = patience;
         this.link = link;
         leader = addresses.get(0);
@@ -44,7 +47,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     /**
      * Opens a link to ask over; says nothing to anybody yet.
      *
-     * @param addresses {@code host:port} of all coordinators, or of some: a leader tells its own
+     * @param addresses {@code host:port} of all coordinators, or of some: the leader names the others
      * @param patience  how long to look for one that answers
      * @throws IllegalArgumentException when an address is none
      * @throws TransportException       when this machine cannot
@@ -66,15 +69,46 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
     @Override
     public CompletableFuture<Answer> ask(Request request) {
-        final Asking asking = new Asking(RequestCodec.encode(request), System.nanoTime() + patience.toNanos());
+        return askLeader(RequestCodec.encode(request), patience, AnswerCodec::decode,
+            answer -> answer instanceof Answer.NotLeader(String hint) ? Optional.of(hint) : Optional.empty());
+    }
+
+    /**
+     * Finds the leader and asks it.
+     *
+     * @param redirect returns what a coordinator that does not lead says of the leader, which may be an empty text
+     */
+    <T> CompletableFuture<T> askLeader(byte[] request, Duration limit, Function<byte[], T> decode,
+                                       Function<T, Optional<String>> redirect) {
+        final Asking<T> asking = new Asking<>(request, limit, decode, redirect);
         asking.attempt(1, leader);
         return asking.answer;
+    }
+
+    /** Returns the coordinators' group, to show or change its members. Each call takes the patience at most. */
+    public Group group() {
+        return new RemoteGroup(this, patience);
+    }
+
+    /** Asks the known coordinators, and all that they name, for their status. */
+    public List<StatusAnswer> statuses(Duration timeout) throws InterruptedException {
+        return new StatusPoll(link, timeout).of(known.all());
+    }
+
+    /** Returns where the leader is looked for now. */
+    public List<Endpoint> addresses() {
+        return known.all();
+    }
+
+    @Override
+    public Duration patience() {
+        return patience;
     }
 
     /** Asks all named coordinators at once for their {@link KeyReport}; empty for one that does not answer in time. */
     public Map<Endpoint, Optional<String>> keyReports() {
         final Map<Endpoint, CompletableFuture<String>> asked = new LinkedHashMap<>();
-        addresses.forEach(address -> asked.put(address, KeyReport.ask(link, address, patience)));
+        known.given().forEach(address -> asked.put(address, KeyReport.ask(link, address, patience)));
         final Map<Endpoint, Optional<String>> reports = new LinkedHashMap<>();
         asked.forEach((address, report) -> reports.put(address,
             report.handle((line, failure) -> Optional.ofNullable(line)).join()));
@@ -93,10 +127,6 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             : "0.0.0.0";
     }
 
-    private Endpoint after(Endpoint whom) {
-        return addresses.get((addresses.indexOf(whom) + 1) % addresses.size());
-    }
-
     private static void later(long delayNs, Runnable what) {
         CompletableFuture.delayedExecutor(delayNs, TimeUnit.NANOSECONDS, Runnable::run).execute(what);
     }
@@ -108,19 +138,25 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
      * that to an earlier copy, which has found things otherwise than a later one does: whoever is told that there is
      * nothing, or that something cannot be, asks again before relying on it where that matters.
      */
-    private final class Asking {
+    private final class Asking<T> {
         private final byte[] request;
         private final long deadlineNs;
-        private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+        private final Duration limit;
+        private final Function<byte[], T> decode;
+        private final Function<T, Optional<String>> redirect;
+        private final CompletableFuture<T> answer = new CompletableFuture<>();
         /** Attempts begun. Each is followed by one: whoever counts on from its number begins it. */
         private final AtomicInteger attempts = new AtomicInteger();
         /** The last word of who leads that came when somebody else was asked already; null once that one was asked. */
         private final AtomicReference<Endpoint> told = new AtomicReference<>();
         private volatile boolean somebodyThere;
 
-        Asking(byte[] request, long deadlineNs) {
+        Asking(byte[] request, Duration limit, Function<byte[], T> decode, Function<T, Optional<String>> redirect) {
             this.request = request;
-            this.deadlineNs = deadlineNs;
+            this.deadlineNs = System.nanoTime() + limit.toNanos();
+            this.limit = limit;
+            this.decode = decode;
+            this.redirect = redirect;
         }
 
         /** Returns false where another attempt with this number was begun before. */
@@ -138,11 +174,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
         /** Asks the next coordinator. A long message that is still on its way gets half the patience to arrive. */
         private void attemptElsewhere(int number, Endpoint last) {
-            if (!answer.isDone() && link.isTransferring() && deadlineNs - System.nanoTime() > patience.toNanos() / 2) {
+            if (!answer.isDone() && link.isTransferring() && deadlineNs - System.nanoTime() > limit.toNanos() / 2) {
                 later(PAUSE_NS, () -> attemptElsewhere(number, last));
             } else if (begins(number)) {
                 final Endpoint leading = told.getAndSet(null);
-                send(number, leading == null ? after(last) : leading);
+                send(number, leading == null ? known.after(last) : leading);
             }
         }
 
@@ -164,7 +200,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private void hear(int number, Endpoint whom, byte[] bytes, Throwable failure) {
             try {
                 if (failure == null) {
-                    onAnswer(number, whom, AnswerCodec.decode(bytes));
+                    onAnswer(number, whom, decode.apply(bytes));
                 } else if (!(failure instanceof TimeoutException)) { // for that long ago another attempt was made
                     answer.completeExceptionally(new CoordinatorUnavailable(String.valueOf(failure.getMessage())));
                 }
@@ -173,10 +209,12 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             }
         }
 
-        private void onAnswer(int number, Endpoint whom, Answer given) {
-            if (given instanceof Answer.NotLeader(String hint)) {
+        private void onAnswer(int number, Endpoint whom, T given) {
+            final Optional<String> elsewhere = redirect.apply(given);
+            if (elsewhere.isPresent()) {
+                final String hint = elsewhere.get();
                 somebodyThere = true;
-                final Endpoint next = hint.isEmpty() ? after(whom) : Endpoint.parse(hint);
+                final Endpoint next = hint.isEmpty() ? known.after(whom) : Endpoint.parse(hint);
                 if (hint.isEmpty() || next.equals(whom)) {
                     later(PAUSE_NS, () -> attempt(number + 1, next));
                 } else if (!attempt(number + 1, next)) {
@@ -184,12 +222,13 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 }
             } else if (answer.complete(given)) {
                 leader = whom;
+                known.refresh(link, whom);
             }
         }
 
         private String unavailable() {
-            final String length = patience.toMillis() < 1_000 ? patience.toMillis() + " ms"
-                : patience.toSeconds() + " s";
+            final List<Endpoint> addresses = known.all();
+            final String length = limit.toMillis() < 1_000 ? limit.toMillis() + " ms" : limit.toSeconds() + " s";
             return somebodyThere
                 ? "none of the coordinators " + addresses + " leads, for " + length
                     + "; is a majority of them running, and can they reach each other?"

@@ -2,6 +2,7 @@ package io.balsa.mapreduce.wire;
 
 import java.util.List;
 
+import io.balsa.mapreduce.data.StoredPlan;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
@@ -10,21 +11,32 @@ import io.balsa.mapreduce.task.Sums;
 /** What a coordinator is told and asked. All of it may be said twice. See mapreduce.xml. */
 public sealed interface Request {
     /** What changes the replicated state, and hence stands in its log. */
-    sealed interface Command extends Request {
-    }
+    sealed interface Command extends Request {}
 
     /** A command that only the leader may bring in. */
-    sealed interface Internal extends Command {
-    }
+    sealed interface Internal extends Command {}
 
     /**
      * A new job.
      *
-     * @param splits what each of its maps reads
+     * @param splits what each of its maps reads; empty if {@code spec} has a plan
      * @param spec   what its tasks need to know
      */
     record Submit(long job, int reduces, int maxAttempts, JobFlags flags, List<Split> splits, EncodedSpec spec)
         implements Command {
+        public int maps() {
+            return spec.plan().map(StoredPlan::maps).orElse(splits.size());
+        }
+
+        /** Returns how many runs each map reports. */
+        public int runsOfMap() {
+            return spec.isIndexed() || isMapOnly() ? 1 : reduces;
+        }
+
+        /** Tells whether the maps write the outputs. Only a job with a plan, so of level 3, can ask for that. */
+        public boolean isMapOnly() {
+            return reduces == 0 && spec.plan().isPresent();
+        }
     }
 
     /**
@@ -50,11 +62,16 @@ public sealed interface Request {
         long bytes();
     }
 
-    /** A map is done; one run for each reduce. */
+    /** A map is done; one indexed run, or one run for each reduce. */
     record MapDone(AttemptId attempt, List<Run> runs, Sums sums) implements Done {
         @Override
         public long bytes() {
             return runs.stream().mapToLong(Run::bytes).sum();
+        }
+
+        /** Returns what the map wrote, in a job without reduces. */
+        public OutputFile asOutput() {
+            return runs.getFirst().asOutput(attempt.job(), attempt.task());
         }
     }
 
@@ -84,6 +101,10 @@ public sealed interface Request {
 
     /** The outputs have their names, or cannot get them: then {@code failure} is not empty. */
     record Published(long job, String failure) implements Internal {
+    }
+
+    /** A job that has ended makes room for others. From level 3 on. */
+    record Forget(long job) implements Internal {
     }
 
     /** A worker lives, and runs these. */

@@ -46,6 +46,8 @@ public final class RequestCodec {
                 .job(id.job()).task(id.task()).attempt(id.attempt()).kind(id.kind().encoded()).encodedLength();
             case Request.Published published -> new PublishedEncoder().wrapAndApplyHeader(buffer, 0, header)
                 .job(published.job()).failure(published.failure()).encodedLength();
+            case Request.Forget forget ->
+                new ForgetEncoder().wrapAndApplyHeader(buffer, 0, header).job(forget.job()).encodedLength();
             case Request.Renew renew -> renew(renew, buffer, header);
             case Request.Look look ->
                 new LookEncoder().wrapAndApplyHeader(buffer, 0, header).job(look.job()).encodedLength();
@@ -106,6 +108,8 @@ public final class RequestCodec {
                 final PublishedDecoder published = new PublishedDecoder().wrapAndApplyHeader(buffer, offset, header);
                 yield new Request.Published(published.job(), published.failure());
             }
+            case ForgetDecoder.TEMPLATE_ID ->
+                new Request.Forget(new ForgetDecoder().wrapAndApplyHeader(buffer, offset, header).job());
             case RenewDecoder.TEMPLATE_ID -> renew(new RenewDecoder().wrapAndApplyHeader(buffer, offset, header));
             case LookDecoder.TEMPLATE_ID ->
                 new Request.Look(new LookDecoder().wrapAndApplyHeader(buffer, offset, header).job());

@@ -29,13 +29,15 @@ import io.balsa.mapreduce.wire.TaskKind;
 final class Ledger implements TaskRunner, Coordination {
     private final TaskRunner tasks;
     private final Coordination coordination;
+    private final boolean mapOnly;
     private final Map<AttemptId, List<SkippedRecord>> skippedBy = new ConcurrentHashMap<>();
     private final Map<AttemptId, Throwable> failedBy = new ConcurrentHashMap<>();
     private final Map<Integer, List<SkippedRecord>> skipped = new ConcurrentSkipListMap<>();
     private final Map<Integer, List<OutputFile>> outputs = new ConcurrentSkipListMap<>();
     private volatile Optional<Throwable> lastFailure = Optional.empty();
 
-    Ledger(TaskRunner tasks, Coordination coordination) {
+    Ledger(TaskRunner tasks, Coordination coordination, boolean mapOnly) {
+        this.mapOnly = mapOnly;
         this.tasks = tasks;
         this.coordination = coordination;
     }
@@ -91,7 +93,12 @@ final class Ledger implements TaskRunner, Coordination {
     /** Of a map that ran again since its output was lost, the later one counts. */
     private void onAccepted(Request request) {
         switch (request) {
-            case Request.MapDone done -> skipped.put(done.attempt().task(), skippedBy.get(done.attempt()));
+            case Request.MapDone done -> {
+                skipped.put(done.attempt().task(), skippedBy.get(done.attempt()));
+                if (mapOnly) {
+                    outputs.put(done.attempt().task(), List.of(done.asOutput()));
+                }
+            }
             case Request.ReduceDone done -> outputs.put(done.attempt().task(), done.outputs());
             case Request.TaskFailed failed -> lastFailure = Optional.ofNullable(failedBy.get(failed.attempt()));
             default -> {

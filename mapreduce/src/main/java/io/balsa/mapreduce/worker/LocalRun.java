@@ -47,7 +47,7 @@ public final class LocalRun {
         throws InterruptedException {
         final long id = JobId.draw();
         try (Coordinator coordinator = Coordinator.inProcess()) {
-            final Ledger ledger = new Ledger(tasks, coordinator);
+            final Ledger ledger = new Ledger(tasks, coordinator, spec.reduces() == 0);
             final JobClient client = new JobClient(coordinator);
             client.submitInterruptibly(id, spec);
             final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisMachine(), threads);

@@ -10,6 +10,7 @@ import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.Trace;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
+import io.balsa.mapreduce.wire.TaskKind;
 
 /** A task on its thread, with its permit to compute, and what other threads know and want of it. */
 final class RunningTask implements TaskControl {
@@ -17,7 +18,7 @@ final class RunningTask implements TaskControl {
     private static final long GRACE_MS = 2_000;
 
     private final AttemptId id;
-    private final String name;
+    private volatile String name;
     private final JobFlags flags;
     private final JobSpec spec;
     private final CpuPermits permits;
@@ -37,7 +38,7 @@ final class RunningTask implements TaskControl {
     private boolean abandoned;
     private long cancelledNs;
 
-    /** @param name of the task and what it reads, for messages */
+    /** @param name of the task, for messages */
     RunningTask(AttemptId id, String name, JobFlags flags, JobSpec spec, CpuPermits permits) {
         this.id = id;
         this.name = name;
@@ -52,6 +53,12 @@ final class RunningTask implements TaskControl {
 
     String name() {
         return name;
+    }
+
+    /** Adds to its name what it reads. Only its own thread calls this. */
+    void reads(String input) {
+        final String task = name;
+        name = task + ": " + input;
     }
 
     JobSpec spec() {
@@ -108,8 +115,12 @@ final class RunningTask implements TaskControl {
     /** Ends it for lack of progress: its worker reports this as its failure. */
     void timeOut() {
         final long ms = spec.taskTimeoutMs();
+        final Optional<String> command = id.kind() == TaskKind.MAP ? spec.mapperCommand() : spec.reducerCommand();
         timedOut = Optional.of("no record was read or written for " + (ms % 1000 == 0 ? ms / 1000 + " s" : ms + " ms")
-            + "; call progress() in long computations, or give the job a longer task timeout\n" + place());
+            + (command.isPresent() ? "; let the command write reporter:status: lines to stderr"
+                : "; call progress() in long computations")
+            + ", or give the job a longer task timeout\n"
+            + command.map("The command was: "::concat).orElseGet(this::place));
         cancel();
     }
 

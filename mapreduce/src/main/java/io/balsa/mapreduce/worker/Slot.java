@@ -5,10 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.data.StoredPlan;
+import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.LostMapOutput;
+import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.OutputFile;
@@ -55,13 +59,12 @@ final class Slot {
                 case Answer.RunMap map -> {
                     number++;
                     final JobSpec spec = map.spec().decode();
-                    own = execute(running(map.attempt(), ": " + map.split().file(), map.flags(), spec),
-                        control -> runMap(map, spec, control));
+                    own = execute(running(map.attempt(), map.flags(), spec), control -> runMap(map, spec, control));
                 }
                 case Answer.RunReduce reduce -> {
                     number++;
                     final JobSpec spec = reduce.spec().decode();
-                    own = execute(running(reduce.attempt(), "", reduce.flags(), spec),
+                    own = execute(running(reduce.attempt(), reduce.flags(), spec),
                         control -> runReduce(reduce, spec, control));
                 }
                 case Answer.Nothing nothing -> {
@@ -78,8 +81,8 @@ final class Slot {
         return own;
     }
 
-    private RunningTask running(AttemptId id, String input, JobFlags flags, JobSpec spec) {
-        return new RunningTask(id, nameOf(id) + " of job " + spec.name() + input, flags, spec, worker.permits());
+    private RunningTask running(AttemptId id, JobFlags flags, JobSpec spec) {
+        return new RunningTask(id, nameOf(id) + " of job " + spec.name(), flags, spec, worker.permits());
     }
 
     /** One attempt: what it comes to, as it is reported. */
@@ -140,7 +143,10 @@ final class Slot {
         if (control.cancelled() && control.timedOut().isEmpty()) {
             return Optional.empty();
         }
-        final String report = control.timedOut().map(why -> control.name() + ": " + why).orElseGet(() -> switch (e) {
+        // A command tells of its own timeout, with its last lines.
+        final boolean byCommand = e instanceof TaskFailed && e.getCause() instanceof TimeoutException;
+        final Optional<String> timeout = byCommand ? Optional.empty() : control.timedOut();
+        final String report = timeout.map(why -> control.name() + ": " + why).orElseGet(() -> switch (e) {
             case TaskFailed failed -> oneLine(failed.getMessage()) + "\n" + failed.details();
             case TaskException ended -> oneLine(ended.getMessage());
             default -> oneLine(control.name() + ": " + e) + "\n" + Trace.of(e);
@@ -158,9 +164,22 @@ final class Slot {
 
     private Request.Command runMap(Answer.RunMap map, JobSpec spec, RunningTask control) throws TaskException {
         final AttemptId id = map.attempt();
+        final MapInput input = input(map, spec, control);
+        control.reads(input.describe());
         final MapResult result = worker.tasks().runMap(
-            new MapTask(id.job(), id.task(), id.attempt(), map.split(), spec), control);
+            new MapTask(id.job(), id.task(), id.attempt(), input, spec, map.spec().isIndexed()), control);
         return new Request.MapDone(id, result.runs(), result.sums());
+    }
+
+    private static MapInput input(Answer.RunMap map, JobSpec spec, RunningTask control) throws TaskFailed {
+        final Optional<StoredPlan> plan = map.spec().plan();
+        try {
+            return plan.isEmpty() ? MapInput.of(map.split())
+                : plan.get().read(JobFiles.submittedDir(spec, map.attempt().job()), map.attempt().task());
+        } catch (IOException e) {
+            throw new TaskFailed(control.name() + ": the list of its inputs is lost: " + Reason.of(e)
+                + "; submit the job again, with a --work that all workers share", e);
+        }
     }
 
     private Request.Command runReduce(Answer.RunReduce reduce, JobSpec spec, RunningTask control)
@@ -168,7 +187,8 @@ final class Slot {
         final AttemptId id = reduce.attempt();
         try {
             final ReduceResult result = worker.tasks().runReduce(
-                new ReduceTask(id.job(), id.task(), id.attempt(), reduce.runs(), spec), control);
+                new ReduceTask(id.job(), id.task(), id.attempt(), reduce.runs(), spec, reduce.spec().isIndexed()),
+                control);
             return new Request.ReduceDone(id, result.outputs(), result.sums());
         } catch (LostMapOutput e) {
             return new Request.RunLost(id, e.map(), reduce.runs().get(e.map()).attempt(), oneLine(e.getMessage()));
@@ -178,8 +198,11 @@ final class Slot {
     /** The attempt came too late. Its files bear its own number, so nobody else's go with them. */
     private static void removeFiles(Request.Command report, JobSpec spec) {
         switch (report) {
+            case Request.MapDone done when spec.reduces() == 0 ->
+                remove(Path.of(spec.outDir(), done.asOutput().temporary()));
             case Request.MapDone done -> {
                 final Path folder = JobFiles.workDir(spec, done.attempt().job());
+                remove(folder.resolve(JobFiles.indexedRuns(done.attempt().task(), done.attempt().attempt())));
                 for (int reduce = 0; reduce < done.runs().size(); reduce++) {
                     remove(folder.resolve(
                         JobFiles.run(done.attempt().task(), reduce, done.attempt().attempt())));

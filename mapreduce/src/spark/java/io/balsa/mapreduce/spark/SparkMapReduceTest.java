@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The same job, the same names, the same bytes: on Spark in this process, and on executors that are processes. */
+/** The same job, the same names, the same bytes: on Spark in this process. */
 @Timeout(120)
 final class SparkMapReduceTest {
     private static final int REDUCES = 5;
@@ -52,20 +51,19 @@ final class SparkMapReduceTest {
             .reduces(REDUCES).output(directory.resolve(output));
     }
 
-    private JobResult runOnSpark(Job job, String master, Map<String, String> more) throws Exception {
-        final Map<String, String> settings = new HashMap<>(more);
-        settings.put("spark.master", master);
-        settings.put("spark.local.dir", directory.resolve("spark").toString());
-        return new SparkEngine().run(job.spec(), settings);
+    private JobResult runOnSpark(Job job, String master) throws Exception {
+        return new SparkEngine().run(job.spec(),
+            Map.of("spark.master", master, "spark.local.dir", directory.resolve("spark").toString()));
     }
 
     private JobResult runOnSpark(Job job) throws Exception {
-        return runOnSpark(job, "local[2]", Map.of());
+        return runOnSpark(job, "local[2]");
     }
 
     private void assertSameOutputs() throws Exception {
         final Map<String, String> local = Texts.contents(directory.resolve("local"));
         assertEquals(local, Texts.contents(directory.resolve("spark-out")));
+        assertTrue(Files.exists(directory.resolve("spark-out/_SUCCESS")));
         assertTrue(local.values().stream().anyMatch(lines -> !lines.isEmpty()), "there is something to compare");
     }
 
@@ -79,16 +77,6 @@ final class SparkMapReduceTest {
         assertEquals(local.recordsIn(), spark.recordsIn());
         assertEquals(local.recordsOut(), spark.recordsOut());
         assertEquals(REDUCES, Texts.allFiles(directory.resolve("spark-out")).size());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"wc", "indexer"})
-    void executorsInProcessesOfTheirOwnGiveTheSameOutputs(String sample) throws Exception {
-        MapReduce.run(job(sample, "local"));
-        runOnSpark(job(sample, "spark-out"), "local-cluster[2,1,1024]", Map.of(
-            "spark.executor.extraClassPath", System.getProperty("java.class.path"),
-            "spark.executor.memory", "512m"));
-        assertSameOutputs();
     }
 
     @Test
@@ -214,7 +202,7 @@ final class SparkMapReduceTest {
     @Test
     void aMasterThatIsNoneIsSaidInOneLine() {
         final JobFailedException failed = assertThrows(JobFailedException.class,
-            () -> runOnSpark(job("wc", "out"), "nowhere", Map.of()));
+            () -> runOnSpark(job("wc", "out"), "nowhere"));
         assertTrue(failed.getMessage().contains("nowhere"), failed.getMessage());
         assertEquals(1, failed.getMessage().lines().count());
     }

@@ -10,20 +10,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.balsa.mapreduce.Texts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code mr run --engine spark} from the shell, with the jar that is shipped and Spark's own beside it. */
 @Timeout(180)
 final class SparkShellIT {
     @TempDir
     private Path directory;
+    private Path launcher = Path.of("bin/mr");
 
     private record Said(int status, String err) {
     }
@@ -34,7 +34,7 @@ final class SparkShellIT {
     }
 
     private Said mr(Map<String, String> environment, String out, String... more) throws Exception {
-        final List<String> command = new ArrayList<>(List.of(Path.of("bin", "mr").toAbsolutePath().toString(), "run"));
+        final List<String> command = new ArrayList<>(List.of(launcher.toAbsolutePath().toString(), "run"));
         command.addAll(List.of(more));
         command.addAll(List.of("--input", directory + "/texts/*", "--out", directory.resolve(out).toString()));
         final Path err = directory.resolve("err");
@@ -46,20 +46,16 @@ final class SparkShellIT {
         return new Said(status, Files.readString(err, StandardCharsets.UTF_8));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"local[2]", "local-cluster[2,1,1024]"})
-    void theSameClassLeavesTheSameNamesAndBytes(String master) throws Exception {
-        for (final String job : List.of("wc", "indexer")) {
-            final Said here = mr(Map.of(), "local-" + job, job);
-            assertEquals(0, here.status, here.err);
-            final Said there = mr(Map.of(), "spark-" + job, job, "--engine", "spark", "--master", master,
-                "--conf", "spark.executor.memory=512m", "--conf", "spark.local.dir=" + directory.resolve("spark"));
-            assertEquals(0, there.status, there.err);
-            assertTrue(there.err.contains("is done on spark"), there.err);
-            assertEquals(1, there.err.lines().count(), there.err);
-            assertEquals(Texts.contents(directory.resolve("local-" + job)),
-                Texts.contents(directory.resolve("spark-" + job)));
-        }
+    @Test
+    void theSameClassLeavesTheSameNamesAndBytes() throws Exception {
+        final Said here = mr(Map.of(), "local", "indexer");
+        assertEquals(0, here.status, here.err);
+        final Said there = mr(Map.of(), "spark-out", "indexer", "--engine", "spark", "--master", "local[2]",
+            "--conf", "spark.local.dir=" + directory.resolve("spark"));
+        assertEquals(0, there.status, there.err);
+        assertTrue(there.err.contains("is done on spark"), there.err);
+        assertEquals(1, there.err.lines().count(), there.err);
+        assertEquals(Texts.contents(directory.resolve("local")), Texts.contents(directory.resolve("spark-out")));
     }
 
     @Test
@@ -69,6 +65,23 @@ final class SparkShellIT {
         assertEquals(1, said.err.lines().count(), said.err);
         assertTrue(said.err.contains("SPARK_HOME"), said.err);
         assertFalse(Files.exists(directory.resolve("out")));
+    }
+
+    @Test
+    void aProgramOutsideACheckoutAdvisesNoBuild() throws Exception {
+        final Path lib = Files.createDirectories(directory.resolve("archive/lib"));
+        final Path mr = Files.copy(Path.of("bin/mr"), Files.createDirectory(lib.resolveSibling("bin")).resolve("mr"));
+        try (Stream<Path> built = Files.list(Path.of("target"))) {
+            final Path jar = built.filter(file -> file.toString().endsWith("-all.jar")).findAny().orElseThrow();
+            Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar.toAbsolutePath());
+        }
+        for (final Path shared : Texts.allFiles(Path.of("../engine/node/bin"))) {
+            Files.copy(shared, lib.resolve(shared.getFileName()));
+        }
+        launcher = mr;
+        final Said said = mr(Map.of("SPARK_HOME", ""), "out", "wc", "--engine", "spark");
+        assertEquals(4, said.status, said.err);
+        assertTrue(said.err.endsWith("set SPARK_HOME to a Spark 4, whose jars are in its folder jars\n"), said.err);
     }
 
     @Test

@@ -56,9 +56,6 @@ final class CommandsTest {
         }
     }
 
-    private record Said(int status, String out, String err) {
-    }
-
     @BeforeEach
     void writeInput() throws Exception {
         Files.writeString(dir.resolve("in.txt"), "to be or not to be\n");
@@ -67,21 +64,21 @@ final class CommandsTest {
     @Test
     void aJobIsRun() throws Exception {
         final Said said = mr("run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out", "--reduces", "1");
-        assertEquals(0, said.status, said.err);
+        assertEquals(0, said.status(), said.err());
         assertEquals("be 2\nnot 1\nor 1\nto 2\n", Files.readString(dir.resolve("out/mr-out-0")));
-        assertTrue(said.err.contains("is done"), said.err);
+        assertTrue(said.err().contains("is done"), said.err());
     }
 
     @Test
     void aJobThatFailsEndsWithItsLineAndWhereThatWas() {
         final Said said = mr("run", Hopeless.class.getName(), "--input", dir + "/in.txt", "--out", dir + "/out");
-        assertEquals(1, said.status, said.err);
-        assertTrue(said.err.contains("I cannot read this"), said.err);
-        final List<String> lines = said.err.lines().toList();
-        assertTrue(lines.get(3).endsWith(dir + "/in.txt:0: IllegalStateException: I cannot read this"), said.err);
+        assertEquals(1, said.status(), said.err());
+        assertTrue(said.err().contains("I cannot read this"), said.err());
+        final List<String> lines = said.err().lines().toList();
+        assertTrue(lines.get(3).endsWith(dir + "/in.txt:0: IllegalStateException: I cannot read this"), said.err());
         assertEquals("In the record at " + dir + "/in.txt, line 1:", lines.get(0));
         assertEquals("java.lang.IllegalStateException: I cannot read this", lines.get(1));
-        assertTrue(lines.get(2).matches("\tat .*Hopeless.map\\(CommandsTest.java:\\d+\\)"), said.err);
+        assertTrue(lines.get(2).matches("\tat .*Hopeless.map\\(CommandsTest.java:\\d+\\)"), said.err());
         assertEquals(4, lines.size(), "without the engine's own frames");
         assertFalse(Files.exists(dir.resolve("out/mr-out-0")));
     }
@@ -104,7 +101,7 @@ final class CommandsTest {
         Files.createDirectories(dir.resolve("out"));
         Files.writeString(dir.resolve("out/mr-out-7"), "old 1\n");
         saysInOneLine(2, "mr-out-7", "run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out", "--reduces", "7");
-        assertEquals(0, mr("run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out", "--reduces", "8").status);
+        assertEquals(0, mr("run", "wc", "--input", dir + "/in.txt", "--out", dir + "/out", "--reduces", "8").status());
         assertFalse(Files.readString(dir.resolve("out/mr-out-7")).contains("old"));
     }
 
@@ -139,7 +136,7 @@ final class CommandsTest {
             + "\"reduce\":{\"tasks\":10,\"done\":0,\"running\":0,\"attempts\":0,\"failed\":0,\"bytes\":0,"
             + "\"recordsIn\":0,\"recordsOut\":0,\"skipped\":0,\"slowestTask\":null,\"slowestMs\":0},"
             + "\"lostOutputs\":1,\"workers\":2,\"ageMs\":3000,\"etaMs\":null,"
-            + "\"skippedRecords\":[\"f:7: odd\\u000a\"],\"counters\":{\"seen\":9}}]", StatusText.json(List.of(job)));
+            + "\"skippedRecords\":[\"f:7: odd\\n\"],\"counters\":{\"seen\":9}}]", StatusText.json(List.of(job)));
         final List<String> table = StatusText.table(List.of(job));
         assertEquals(2, table.size());
         assertTrue(table.get(1).matches("00000000000000ab +w\"c +mapping +3/8 +0/10 +2 +1 +3.0s +\\?"), table.get(1));
@@ -161,25 +158,12 @@ final class CommandsTest {
 
     private static void saysInOneLine(int status, String text, String... arguments) {
         final Said said = mr(arguments);
-        assertEquals(status, said.status, said.err);
-        assertTrue(said.err.contains(text), said.err);
-        assertEquals(1, said.err.lines().count(), said.err);
+        assertEquals(status, said.status(), said.err());
+        assertTrue(said.err().contains(text), said.err());
+        assertEquals(1, said.err().lines().count(), said.err());
     }
 
     private static Said mr(String... arguments) {
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
-        final ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(outBytes, true, StandardCharsets.UTF_8));
-        System.setErr(new PrintStream(errBytes, true, StandardCharsets.UTF_8));
-        try {
-            final int status = Main.commandLine().execute(arguments);
-            return new Said(status, outBytes.toString(StandardCharsets.UTF_8),
-                errBytes.toString(StandardCharsets.UTF_8));
-        } finally {
-            System.setOut(out);
-            System.setErr(err);
-        }
+        return Said.by(arguments);
     }
 }

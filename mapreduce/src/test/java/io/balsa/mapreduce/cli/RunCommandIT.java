@@ -89,6 +89,7 @@ final class RunCommandIT {
     }
 
     @Test
+    @Tag("slow")
     void tasksThatUseUpTheSpareCarriersFailTheirJobByName() throws Exception {
         for (int i = 3; i < 40; i++) {
             Files.writeString(dir.resolve("in" + i + ".txt"), "line\n");
@@ -130,6 +131,7 @@ final class RunCommandIT {
     }
 
     @Test
+    @Tag("slow")
     void moreWorkersThanTheHeapMayHoldAreWarnedOf() throws Exception {
         try (Mr mr = Mr.run(words, "run", "wc", "--input", dir + "/in*.txt", "--out", dir + "/out", "--workers",
             "300")) {
@@ -148,6 +150,7 @@ final class RunCommandIT {
     }
 
     @Test
+    @Tag("slow")
     void sigtermLeavesNoProcessAndNoFile() throws Exception {
         sigtermLeavesNothing("--processes");
     }

@@ -25,7 +25,7 @@ public final class ScriptedJob implements JobDefinition {
             .values(LongCodec.class).maxAttempts(2);
     }
 
-    /** Holds a carrier for good, on any JDK and without computing. Each task loads its own copy from the jar. */
+    /** Holds a carrier for good, on any JDK and without computing. So does each task that waits for it. */
     static final class Pinned {
         static {
             new Semaphore(0).acquireUninterruptibly();

@@ -32,6 +32,39 @@ final class ServiceIT {
     private final String link = "127.0.0.1:" + (port + 2);
 
     @Test
+    void commandsThatWaitKeepTheirLeasesAndOutliveTheirCoordinator() throws Exception {
+        final Path words = Files.createDirectories(dir.resolve("words"));
+        final Path begun = Files.createDirectories(dir.resolve("begun"));
+        final int maps = 40; // more than there are carriers
+        for (int i = 0; i < maps; i++) {
+            Files.writeString(dir.resolve("in" + (100 + i)), "line " + i + "\n");
+        }
+        final Path script = Files.writeString(dir.resolve("gated"), """
+            echo >>"$home/begun/$mapreduce_task_partition"
+            until [ -e "$home/go" ]; do sleep 1; done
+            sleep 8 # two leases
+            tr a-z A-Z
+            """);
+        try (Mr worker = Mr.start(words, "worker", "--coordinators", link, "--slots", Integer.toString(maps))) {
+            try (Mr coordinator = coordinator(words, "--bootstrap")) {
+                coordinator.await(() -> coordinator.err().contains("is asked at " + link), "it does not serve");
+                ask(words, 0, "submit", "--mapper", "sh gated", "--file", script.toString(), "--reduces", "0",
+                    "-D", "home=" + dir, "--input", dir + "/in*", "--out", dir + "/upper");
+                Files.delete(script);
+                worker.await(() -> begun.toFile().list().length == maps, "not all commands have begun");
+            }
+            try (Mr coordinator = coordinator(words, "--lease", "4s")) {
+                ask(words, 0, "status");
+                Files.createFile(dir.resolve("go"));
+                coordinator.await(() -> Files.exists(dir.resolve("upper/_SUCCESS")), "the job does not end");
+            }
+        }
+        assertEquals("\n".repeat(maps), String.join("", Texts.contents(begun).values()), "each map ran once");
+        assertEquals(maps, Texts.contents(dir.resolve("upper")).size());
+        assertEquals("LINE 39\n", Files.readString(dir.resolve("upper/mr-out-39")));
+    }
+
+    @Test
     void jobsAreSubmittedLookedAtCancelledAndRemembered() throws Exception {
         final Path words = Files.createDirectories(dir.resolve("words"));
         Files.writeString(dir.resolve("in.txt"), Texts.random(new SplittableRandom(7), 2_000));
@@ -71,7 +104,7 @@ final class ServiceIT {
         }
         try (Mr coordinator = coordinator(words)) {
             final String table = ask(words, 0, "status").out();
-            assertEquals(4, table.lines().count(), table);
+            assertEquals(4, table.lines().takeWhile(line -> !line.isEmpty()).count(), table);
             assertTrue(table.lines().anyMatch(line -> line.matches(slow + " +scripted +cancelled .*")), table);
             assertEquals(2, table.lines().filter(line -> line.matches("[0-9a-f]{16} +wc +done .*")).count(), table);
             coordinator.signal("TERM");

@@ -58,7 +58,8 @@ final class JobClientTest {
 
     @Test
     void filesOfAJobThatMayHaveBeenAcceptedStay() throws IOException {
-        final Path work = Files.createDirectories(dir.resolve("work").resolve("job-" + JobId.format(JOB)));
+        final Path work =
+            Files.createDirectories(dir.resolve("work").resolve("job-" + JobId.format(JOB) + "-submitted"));
         final CoordinatorUnavailable unavailable = assertThrows(CoordinatorUnavailable.class,
             () -> submit(request -> CompletableFuture.failedFuture(new CoordinatorUnavailable("nobody answers"))));
         assertTrue(Files.exists(work));

@@ -45,6 +45,7 @@ import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.testkit.HeldCarriers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,7 @@ final class WorkerTest {
     }
 
     @Test
+    @Tag("slow")
     void tasksThatKeepEveryProcessorBusyLoseNoLease() throws Exception {
         final int processors = Runtime.getRuntime().availableProcessors();
         final JobStatus end = run(processors, 600_000, processors, new Scripted() {
@@ -252,6 +254,7 @@ final class WorkerTest {
     }
 
     @Test
+    @Tag("slow")
     void aCancelledTaskThatDoesNotListenGivesItsSlotBack() throws Exception {
         final AtomicBoolean isOver = new AtomicBoolean();
         final CountDownLatch runs = new CountDownLatch(1);
@@ -399,6 +402,7 @@ final class WorkerTest {
     }
 
     @Test
+    @Tag("slow")
     void ofRenewalsThatNobodyAnswersOnlyTheLatestGoOn() {
         final Play play = Play.of(1, 1);
         final List<CompletableFuture<Answer>> renewals = new CopyOnWriteArrayList<>();

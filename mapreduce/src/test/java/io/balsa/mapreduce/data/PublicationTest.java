@@ -46,6 +46,30 @@ final class PublicationTest {
     }
 
     @Test
+    void theMarkerIsGoneWhileOutputsAreReplaced() throws Exception {
+        publish("mr-out-0", "mr-out-1");
+        assertEquals(0, Files.size(directory.resolve("_SUCCESS")));
+        Files.writeString(directory.resolve(".first"), "newer");
+        Files.createDirectory(directory.resolve(".second")); // which cannot replace a file
+        assertThrows(IOException.class, () -> Publication.publish(directory,
+            List.of(new OutputFile("mr-out-0", ".first", 5), new OutputFile("mr-out-1", ".second", 5))));
+        assertFalse(Files.exists(directory.resolve("_SUCCESS")));
+    }
+
+    @Test
+    void aRepetitionMarksOnlyWhatItsOwnJobHasLeftUnmarked() throws Exception {
+        final List<OutputFile> outputs = List.of(new OutputFile("mr-out-0", ".mr-out-0", 3));
+        final Path marker = directory.resolve("_SUCCESS");
+        publish("mr-out-0");
+        Files.move(marker, directory.resolve(".mr-out-0_SUCCESS")); // cut off before its last step
+        Publication.publish(directory, outputs);
+        assertEquals(Set.of("mr-out-0"), left());
+        Files.delete(marker); // a later job has begun to publish
+        Publication.publish(directory, outputs);
+        assertFalse(Files.exists(marker));
+    }
+
+    @Test
     void namesThatLeadOutOfTheDirectoryAreRefused() throws Exception {
         final Path out = Files.createDirectory(directory.resolve("out"));
         final Path mine = Files.writeString(directory.resolve("mine"), "old");

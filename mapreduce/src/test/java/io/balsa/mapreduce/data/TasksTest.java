@@ -28,9 +28,11 @@ import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.Reducer;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.Texts;
-import io.balsa.mapreduce.data.input.Splits;
+import io.balsa.mapreduce.data.input.InputFiles;
+import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.LostMapOutput;
+import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.ReduceResult;
@@ -97,7 +99,7 @@ final class TasksTest {
     }
 
     private MapTask mapTask(JobSpec spec, int map, int attempt) {
-        return new MapTask(99, map, attempt, Splits.of(spec, directory).get(map), spec);
+        return new MapTask(99, map, attempt, InputPlan.of(spec, directory, InputFiles.LOCAL).maps().get(map), spec);
     }
 
     private List<MapResult> maps(JobSpec spec) throws TaskException {
@@ -301,7 +303,8 @@ final class TasksTest {
         Files.createSymbolicLink(work.resolve("spill-0-0.0"), Path.of("/dev/full"));
         final Path large = directory.resolve("large");
         Files.writeString(large, "word and word again and again\n".repeat(40_000));
-        final MapTask task = new MapTask(99, 0, 0, new Split(large.toString(), 0, Files.size(large)), spec);
+        final MapTask task =
+            new MapTask(99, 0, 0, MapInput.of(new Split(large.toString(), 0, Files.size(large))), spec);
         final TaskFailed failed = assertThrows(TaskFailed.class, () -> tasks.runMap(task, TaskControl.ALONE));
         assertTrue(failed.getMessage().endsWith("No space left on device"), failed.getMessage());
         assertEquals(List.of(), Texts.allFiles(work));
@@ -311,7 +314,7 @@ final class TasksTest {
     void manyRunsAreMergedAFewAtATime() throws Exception {
         // 600 splits where 8 files are merged at once: three rounds.
         final Job job = job().splitBytes(100).taskMemory(JobSpec.MIN_TASK_MEMORY);
-        assertTrue(Splits.of(job.spec(), directory).size() > 600);
+        assertTrue(InputPlan.of(job.spec(), directory, InputFiles.LOCAL).maps().size() > 600);
         MapReduce.runSequentially(job.output(directory.resolve("expected")));
         MapReduce.run(job.output(directory.resolve("out")));
         assertEquals(Texts.contents(directory.resolve("expected")), Texts.contents(directory.resolve("out")));

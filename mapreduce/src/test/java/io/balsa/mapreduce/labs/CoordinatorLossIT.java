@@ -32,6 +32,7 @@ final class CoordinatorLossIT {
     private Path dir;
 
     @Test
+    @Tag("slow")
     void whileMapsRun() throws Exception {
         noMapRunsAgain("maps=3");
     }

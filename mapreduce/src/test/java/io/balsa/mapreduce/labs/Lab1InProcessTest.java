@@ -70,7 +70,7 @@ final class Lab1InProcessTest {
             told::toString);
         assertEquals(Ended.DONE, told.get(told.size() - 1).ended());
         try (Stream<Path> left = Files.list(dir.resolve("out"))) {
-            assertEquals(10, left.count(), "the outputs and nothing else");
+            assertEquals(11, left.count(), "the outputs, their marker and nothing else");
         }
     }
 

@@ -109,6 +109,21 @@ final class SamplesTest {
         assertEquals(Map.of("mr-out-0", "a 2\nb 3\nc 1\n"), Texts.contents(directory.resolve("small")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"wc", "wc-typed"})
+    void aMarkBelongsToItsLetterExceptInTheLab(String sample) throws Exception {
+        final Path text = Files.writeString(directory.resolve("marks.txt"),
+            "\u092d\u093e\u0937\u093e re\u0301sume\u0301 1\u20e3");
+        final Job job = Samples.named(sample).orElseThrow().define(Map.of()).input(text.toString())
+            .output(directory.resolve("marks"));
+        assertEquals("re\u0301sume\u0301 1\n\u092d\u093e\u0937\u093e 1\n",
+            Files.readString(MapReduce.run(job).outputs().getFirst()));
+        assertEquals("re\u0301sume\u0301 1\n\u092d\u093e\u0937\u093e 1\n",
+            Files.readString(MapReduce.runSequentially(job).outputs().getFirst()));
+        assertEquals("re 1\nsume 1\n\u092d 1\n\u0937 1\n",
+            Files.readString(MapReduce.run(job.lab()).outputs().getFirst()));
+    }
+
     @Test
     void tellsWhereWordsAre() throws Exception {
         Files.writeString(directory.resolve("two.txt"), "x yy\nx x\n");

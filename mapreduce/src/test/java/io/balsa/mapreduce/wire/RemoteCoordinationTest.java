@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ final class RemoteCoordinationTest {
     }
 
     @Test
+    @Tag("slow")
     void anOldWordOfWhoDoesNotLeadIsNoReasonToAskEverMoreOften() {
         try (RequestLink slow = coordinator(answersAfter(1_500, new Answer.NotLeader("")));
              RemoteCoordination remote = connect(Duration.ofSeconds(4), slow)) {
@@ -114,7 +116,11 @@ final class RemoteCoordinationTest {
     }
 
     private RequestLink coordinator(RequestHandler handler) {
-        return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, dir, handler);
+        return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, dir, (request, reply) -> {
+            if (!GroupMessages.isQuestion(request)) { // as an older coordinator, which names no members
+                handler.onRequest(request, reply);
+            }
+        });
     }
 
     private RequestHandler answersAfter(long ms, Answer answer) {

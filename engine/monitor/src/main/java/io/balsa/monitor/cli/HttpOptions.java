@@ -28,8 +28,7 @@ public final class HttpOptions {
     private Map<Integer, String> peers = Map.of();
 
     /**
-     * Returns the settings, or nothing without a port. Also limits the connections of this JVM's HTTP servers, unless
-     * the user has, so that they leave file descriptors for the log.
+     * Returns the settings, or nothing without a port.
      *
      * @throws IllegalArgumentException when an option cannot be used
      */
@@ -41,15 +40,17 @@ public final class HttpOptions {
             }
             return Optional.empty();
         }
-        if (!areSupported()) {
-            throw new IllegalArgumentException("--http-port needs the module jdk.httpserver; use a full JRE");
-        }
-        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "1024");
         return Optional.of(settings);
     }
 
-    /** Tells whether this Java runtime has an HTTP server. */
+    /**
+     * Tells whether this Java runtime can serve HTTP.
+     *
+     * @deprecated every runtime can
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static boolean areSupported() {
-        return ModuleLayer.boot().findModule("jdk.httpserver").isPresent();
+        return true;
     }
 }

@@ -4,9 +4,12 @@ import io.balsa.raft.wire.AppendEntriesDecoder;
 import io.balsa.raft.wire.AppendPartDecoder;
 import io.balsa.raft.wire.AppendResultDecoder;
 import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.ChangeAnswerDecoder;
+import io.balsa.raft.wire.ChangeRequestDecoder;
 import io.balsa.raft.wire.ClockDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.ForwardDecoder;
+import io.balsa.raft.wire.ForwardRefusalDecoder;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.InstallSnapshotDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -43,6 +46,7 @@ public final class FrameView {
     private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
     private final ClockDecoder clock = new ClockDecoder();
     private final ForwardDecoder forward = new ForwardDecoder();
+    private final EnvelopeDecoder envelope = new EnvelopeDecoder();
 
     private Kind kind;
     private int from;
@@ -140,13 +144,19 @@ public final class FrameView {
                 address(forward.wrapAndApplyHeader(buffer, offset, header).envelope());
                 term = 0;
             }
+            case ChangeRequestDecoder.TEMPLATE_ID, ChangeAnswerDecoder.TEMPLATE_ID,
+                ForwardRefusalDecoder.TEMPLATE_ID -> {
+                kind = Kind.FORWARD; // of a change of members, or an answer
+                address(envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH));
+                term = 0;
+            }
             default -> throw new IllegalArgumentException("no such message: template " + header.templateId());
         }
     }
 
-    private void address(EnvelopeDecoder envelope) {
-        from = envelope.from();
-        to = envelope.to();
+    private void address(EnvelopeDecoder read) {
+        from = read.from();
+        to = read.to();
     }
 
     public Kind kind() {
@@ -220,7 +230,12 @@ public final class FrameView {
             case READ_QUESTION -> "ReadQuestion " + readQuestion.number();
             case READ_ANSWER -> "ReadAnswer " + readAnswer.number() + " up to " + readAnswer.readIndex();
             case CLOCK -> "Clock " + clock.millis();
-            case FORWARD -> "Forward " + forward.ticket() + " from byte " + forward.partOffset();
+            case FORWARD -> switch (header.templateId()) {
+                case ChangeRequestDecoder.TEMPLATE_ID -> "ChangeRequest";
+                case ChangeAnswerDecoder.TEMPLATE_ID -> "ChangeAnswer";
+                case ForwardRefusalDecoder.TEMPLATE_ID -> "ForwardRefusal";
+                default -> "Forward " + forward.ticket() + " from byte " + forward.partOffset();
+            };
             case TIMEOUT_NOW -> "TimeoutNow term=" + term + " last=" + timeoutNow.lastLogIndex();
             case SNAPSHOT_RESULT -> "SnapshotResult term=" + term + " last=" + snapshotResult.lastIncludedIndex()
                 + " wants " + snapshotResult.position();

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.testkit.page.Recording;
@@ -140,6 +141,12 @@ final class Nemesis<R> {
                 .toList());
     }
 
+    /** Parts these nodes from the others for a while. */
+    void cutOff(Set<Integer> ids) {
+        struck++;
+        cutWhere((from, to) -> ids.contains(from) != ids.contains(to), "partition around " + new TreeSet<>(ids));
+    }
+
     private void isolate(SimNode<R> node) {
         cutWhere((from, to) -> from == node.id() || to == node.id(), "n" + node.id() + " is isolated");
     }
@@ -193,6 +200,14 @@ final class Nemesis<R> {
         if (mayLose(node) && !node.disk().isDamaged()) {
             node.crash("loses its disk and gets an empty one");
             empty(node);
+        }
+    }
+
+    /** Has this node crash and be rebuilt on a new disk, if the group can bear that. */
+    void rebuildElsewhere(SimNode<R> node) {
+        if (!isCalm() && node.isUp() && mayLose(node) && !node.disk().isDamaged()) {
+            node.crash("crashes, and is rebuilt on another disk");
+            node.disk().rebuild(true);
         }
     }
 

@@ -14,20 +14,28 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
+import io.balsa.raft.testkit.checks.Deciders;
+import io.balsa.raft.testkit.checks.JointEntries;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
  * Changes the members of the group all the time, as no sound person would: adds and replaces, removes and moves, asks
- * for the next change before the last one is complete, and starts servers anew that were removed.
+ * for the next change before the last one is complete, repeats and cancels, acts just after elections, reuses ids,
+ * and starts directories that are out.
  */
 final class Operator<R> {
     private final SimCluster<R> cluster;
     private final SimWorld<R> world;
     private final RandomGenerator random;
     private final long meanGapNs;
+    private final Outsiders<R> outsiders;
+    private final JointEntries jointEntries = new JointEntries();
+    private Change last = Change.cancel();
     private boolean stopped;
     private long asked;
     private long done;
+    /** The newest configuration that some caller was told of. */
+    private long toldIndex;
     private long handedOver;
     private int underWay;
 
@@ -36,13 +44,16 @@ final class Operator<R> {
         this.world = cluster.world();
         this.random = random;
         this.meanGapNs = meanGapNs;
+        outsiders = new Outsiders<>(world, world.newRandom());
     }
 
     /** Asks for something now and then until {@link #stop()}. */
     void start() {
         world.schedule().after(1 + random.nextLong(2 * meanGapNs), () -> {
             if (!stopped) {
-                act();
+                if (isAsking() || outsiders.isAbout() || !outsiders.start(1 + random.nextLong(6 * timeoutNs()))) {
+                    act(cluster.draw(random, 0.7));
+                }
                 start();
             }
         });
@@ -50,6 +61,75 @@ final class Operator<R> {
 
     void stop() {
         stopped = true;
+        outsiders.stop();
+    }
+
+    /** Starts removed founders with their first command line, once the world is sound. */
+    void foundAgain() {
+        outsiders.requireSecondFoundingToStop(timeoutNs());
+    }
+
+    private long timeoutNs() {
+        return cluster.plan().timeoutNs();
+    }
+
+    /** A new leader has heard little of its peers yet. */
+    void onElected(SimNode<R> leader) {
+        if (random.nextInt(3) == 0) {
+            world.schedule().after(1 + random.nextLong(timeoutNs() / 2), () -> act(leader));
+        } else {
+            world.schedule().after(1, () -> removeTheWrongOne(leader));
+        }
+    }
+
+    /** Removes a voter that runs while another one is down. */
+    private void removeTheWrongOne(SimNode<R> leader) {
+        if (stopped || outsiders.isAbout() || leader.process().filter(SimProcess::isAwake).isEmpty()) {
+            return;
+        }
+        final Membership members = leader.process().orElseThrow().status().members().membership();
+        final List<Integer> voters = members.members().stream().filter(Member::votes).map(Member::id).toList();
+        final List<Integer> running = voters.stream().filter(id -> world.nodes().get(id).isUp()).toList();
+        if (!running.isEmpty() && running.size() < voters.size()) {
+            final Change change = Change.remove(draw(running));
+            if (leavesAMajority(change, members)) {
+                ask(leader, change);
+            }
+        }
+    }
+
+    /** Checks a configuration that this server appends. */
+    void onConfiguration(SimNode<R> node, LogEntry entry) {
+        world.guarded(() -> {
+            if (jointEntries.onAppend(node.id(), entry, world.schedule().now(), id -> world.nodes().get(id).isUp())) {
+                outsiders.onAppend(Deciders.members(entry));
+                disturbANaming(node, entry);
+            }
+        });
+    }
+
+    /**
+     * Lets only the rebuilt directory have the entry that names it, so that the next leader lacks it. Or has it crash
+     * soon and be replaced in its turn.
+     */
+    private void disturbANaming(SimNode<R> leader, LogEntry entry) {
+        final LogEntry before = entry.previous() == null ? null : entry.previous().configuration();
+        if (before == null || stopped) {
+            return;
+        }
+        for (final Member member : Deciders.members(entry).members()) {
+            final boolean isRenamed = Deciders.members(before).find(member.id())
+                .filter(then -> then.store() != Membership.ANY_STORE && then.store() != member.store()).isPresent();
+            if (isRenamed && random.nextBoolean()) {
+                cluster.cutOff(Set.copyOf(List.of(leader.id(), member.id())));
+            } else if (isRenamed) {
+                world.schedule().after(2 * timeoutNs(), () -> {
+                    if (!stopped && !outsiders.isAbout()) {
+                        cluster.rebuildElsewhere(world.nodes().get(member.id()));
+                    }
+                });
+            }
+        }
     }
 
     /** How many changes were asked for. */
@@ -72,16 +152,27 @@ final class Operator<R> {
         return handedOver;
     }
 
-    private void act() {
-        final SimNode<R> node = cluster.draw(random, 0.95);
+    private void act(SimNode<R> node) {
+        if (stopped || outsiders.isAbout()) {
+            return;
+        }
         final RaftStatus status = node.process().filter(SimProcess::isAwake).map(SimProcess::status).orElse(null);
         if (status != null && random.nextInt(5) == 0) {
             handOver(node);
         } else if (status != null) {
-            final Change change = draw(status);
-            if (leavesAMajority(change, status.members().membership())) {
-                ask(node, change);
+            last = random.nextInt(6) == 0 ? last : draw(status);
+            if (leavesAMajority(last, status.members().membership())) {
+                ask(node, last);
             }
+            if (random.nextInt(10) == 0) {
+                world.schedule().after(1 + random.nextLong(timeoutNs()), () -> regret(node));
+            }
+        }
+    }
+
+    private void regret(SimNode<R> node) {
+        if (!stopped && !outsiders.isAbout() && node.process().filter(SimProcess::isAwake).isPresent()) {
+            ask(node, Change.cancel());
         }
     }
 
@@ -144,7 +235,7 @@ final class Operator<R> {
     private void prepare(int joining) {
         final SimNode<R> node = world.nodes().get(joining);
         final boolean isNeeded = cluster.setsThatCount().anyMatch(set -> set.contains(joining));
-        if (!isNeeded && random.nextInt(3) == 0) {
+        if (!isNeeded && (random.nextInt(3) == 0 || node.disk().isSecondFounding())) {
             node.stop("is stopped, to begin anew");
             if (!node.isUp()) {
                 world.beginAnew(node);
@@ -158,6 +249,10 @@ final class Operator<R> {
         node.process().ifPresent(process -> {
             asked++;
             underWay++;
+            final long askedNs = world.schedule().now();
+            final long toldBefore = toldIndex;
+            final int decider = node.leads() ? node.id() : process.agent().leadership().leaderId();
+            jointEntries.onAsked(decider, askedNs);
             world.note(node.id(), "is asked for ", change);
             process.rouse();
             process.onAccepted();
@@ -165,11 +260,21 @@ final class Operator<R> {
             outcome.thenAccept(told -> {
                 process.onAnswered();
                 underWay--;
+                if (decider == node.id() || !(told instanceof ChangeOutcome.Unknown)) { // else it may still begin
+                    jointEntries.onAnswered(decider, askedNs);
+                }
                 world.note(node.id(), "says of " + change + ": ", told);
                 if (told instanceof ChangeOutcome.Done end) {
                     done++;
-                    world.onCommitted(node, end.index());
+                    toldIndex = Math.max(toldIndex, end.index());
+                    if (process.agent().leadership().leads()) { // a follower may be told before its log has the entry
+                        world.onCommitted(node, end.index());
+                    }
                     world.guarded(() -> {
+                        if (end.index() < toldBefore) {
+                            throw new Violation("n" + node.id() + " answers " + change + " from the members of entry "
+                                + end.index() + ", though entry " + toldBefore + " had changed them before");
+                        }
                         if (!change.isDone(end.members())) {
                             throw new Violation("n" + node.id() + " says that " + change + " is done with " + end);
                         }
@@ -181,6 +286,8 @@ final class Operator<R> {
 
     /** A server that was down may come back at another address. */
     void beforeStart(SimNode<R> node) {
+        jointEntries.onDown(node.id(), world.schedule().now());
+        outsiders.remember(node);
         if (!stopped && random.nextInt(6) == 0) {
             world.note(node.id(), "moves to ", world.network().move(node.id()));
         }
@@ -201,7 +308,8 @@ final class Operator<R> {
 
     /**
      * Tells the leader where a member is that has moved and knows none of the others, since it has lost its directory
-     * or was away while all were replaced. No message could bring them together.
+     * or was away while all were replaced. No message could bring them together. A directory that is not named yet is
+     * taken only at the member's address.
      */
     private void locateStrays(RaftStatus leader) {
         final Membership members = leader.members().membership();
@@ -211,7 +319,8 @@ final class Operator<R> {
                 .filter(process -> process.agent().status().peers().stream()
                     .allMatch(peer -> members.find(peer.nodeId()).isEmpty()))
                 .isPresent();
-            if (knowsNone && !address.equals(member.address())) {
+            final boolean isUnnamed = member.store() != world.nodes().get(member.id()).disk().storeId();
+            if ((knowsNone || isUnnamed) && !address.equals(member.address())) {
                 ask(world.nodes().get(leader.nodeId()), Change.move(member.id(), address));
             }
         }

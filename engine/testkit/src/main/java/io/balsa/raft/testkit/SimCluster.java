@@ -64,30 +64,25 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     SimReport run() {
         try {
             transcript.line(0, 0, plan.toString());
-            turnOneClock();
+            final WallClocks<R> clocks = new WallClocks<>(world, plan);
+            clocks.turnOne();
             plan.link().ifPresent(world.network()::setLink);
             world.startWithin(plan.timeoutNs());
             clients.start();
             sessions.ifPresent(SimSessions::start);
             nemesis.start();
             operator.ifPresent(Operator::start);
+            clocks.planSteps();
             world.runUntil(plan.chaosNs());
             final long recovery = recover();
             sessions.ifPresent(all -> all.requireService(this::members));
+            clocks.correctAndAwaitTimers(this::members);
+            operator.ifPresent(Operator::foundAgain);
             return report(recovery);
         } catch (Violation | IllegalStateException | IndexOutOfBoundsException | NullPointerException broken) {
             final String when = " [seed " + plan.seed() + ", event " + schedule.executed() + ", "
                 + schedule.now() / 1_000_000 + " ms]; replay: " + simulation.replay().apply(plan.seed());
             throw new Violation(world.firstOf(broken).getMessage() + when, broken);
-        }
-    }
-
-    /** Sets one server's wall clock wrong, by anything from milliseconds to a year, in every other run. */
-    private void turnOneClock() {
-        final RandomGenerator random = new SplittableRandom(Mix.in(plan.seed(), 3));
-        if (random.nextBoolean()) {
-            final long mostMs = 1L << random.nextInt(36);
-            nodes.get(random.nextInt(nodes.size())).turnClock(random.nextLong(-mostMs, mostMs));
         }
     }
 
@@ -160,6 +155,16 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         return nemesis.mayLack(voters);
     }
 
+    /** Parts these nodes from the others for a while. */
+    void cutOff(Set<Integer> ids) {
+        nemesis.cutOff(ids);
+    }
+
+    /** Has this node crash and be rebuilt on a new disk, if the group can bear that. */
+    void rebuildElsewhere(SimNode<R> node) {
+        nemesis.rebuildElsewhere(node);
+    }
+
     /** Whether members are being changed, and no log need show it yet. */
     boolean isAsking() {
         return operator.filter(Operator::isAsking).isPresent();
@@ -226,6 +231,14 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public void onElected(SimNode<R> node) {
         nemesis.onElected(node);
+        operator.ifPresent(it -> it.onElected(node));
+    }
+
+    @Override
+    public void onAppend(SimNode<R> node, LogEntry entry) {
+        if (entry.isConfiguration()) {
+            operator.ifPresent(it -> it.onConfiguration(node, entry));
+        }
     }
 
     @Override

@@ -1,17 +1,19 @@
 package io.balsa.raft.testkit;
 
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
-import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.checks.CommittedLog;
+import io.balsa.raft.testkit.checks.Violation;
 
 /**
  * The disk of one simulated server: it outlives its processes and holds exactly what was forced. Each
@@ -53,6 +55,10 @@ public final class SimDisk implements CommittedLog.Disk {
     private final int nodeId;
     private final long clusterId;
     private long storeId;
+    /** The store id with which the group was founded, until that directory is demoted. */
+    private long foundingStoreId;
+    private long secondFoundingStoreId;
+    private long namedStoreId;
     private Storage.Standing standing = Storage.Standing.VOTER;
     private Durability durability = Durability.FORCED;
     private boolean recoversUnsafely;
@@ -76,6 +82,7 @@ public final class SimDisk implements CommittedLog.Disk {
     private long currentTerm;
     private int votedFor = VoteStore.NOBODY;
     private long boots;
+    private Optional<Storage.Committed> committed = Optional.empty();
     private SimLog openLog;
 
     public SimDisk(int nodeId, long clusterId, int maxCommandLength, long pendingLimit, Schedule schedule,
@@ -89,6 +96,7 @@ public final class SimDisk implements CommittedLog.Disk {
         this.faults = faults;
         this.observer = observer;
         this.storeId = random.nextLong();
+        foundingStoreId = storeId;
     }
 
     /** Of a group whose entries count so; before it is opened for the first time. */
@@ -125,14 +133,60 @@ public final class SimDisk implements CommittedLog.Disk {
         final VoteStore votes = new Votes(killSwitch, hold);
         final Storage.Identity identity = new Storage.Identity(clusterId, nodeId, storeId, standing, durability);
         openLog = log;
-        return new Opened(identity, boot, votes, log, new ProcessSnapshots(this, killSwitch));
+        return new Opened(identity, boot, votes, log, new ProcessSnapshots(this, killSwitch),
+            isFounding(), this);
     }
 
-    private record Opened(Identity identity, long boot, VoteStore votes, RaftLog log, SnapshotStore snapshots)
+    /** Whether it is still the directory that was made to found the group. */
+    boolean isFounding() {
+        return storeId == foundingStoreId;
+    }
+
+    boolean isSecondFounding() {
+        return secondFoundingStoreId == storeId;
+    }
+
+    private record Opened(Identity identity, long boot, VoteStore votes, RaftLog log, SnapshotStore snapshots,
+                          boolean upgradesByItself, SimDisk disk)
         implements Storage {
         @Override
+        public Optional<Committed> committed() {
+            return disk.committed;
+        }
+
+        @Override
+        public void keepCommitted(Committed entry) {
+            disk.committed = Optional.of(entry);
+        }
+
+        @Override
+        public boolean isSecondFounding() {
+            return disk.isSecondFounding();
+        }
+
+        @Override
+        public void markSecondFounding() {
+            final LogEntry last = disk.image.last();
+            if (disk.observer != Observer.NONE && last != null && last.configuration() != null) {
+                throw new Violation("Who is out: n" + disk.nodeId + " holds a membership of the first founding, and"
+                    + " is marked as a second one");
+            }
+            disk.secondFoundingStoreId = identity.storeId();
+        }
+
+        @Override
+        public boolean isNamingKept() {
+            return disk.namedStoreId == identity.storeId();
+        }
+
+        @Override
+        public void keepNaming(boolean isCommitted) {
+            disk.namedStoreId = isCommitted ? identity.storeId() : 0;
+        }
+
+        @Override
         public int newestLevel() {
-            return Membership.NEWEST_LEVEL;
+            return Levels.newest();
         }
 
         @Override
@@ -262,6 +316,39 @@ public final class SimDisk implements CommittedLog.Disk {
         }
     }
 
+    long storeId() {
+        return storeId;
+    }
+
+    /** Returns an empty founder's disk for the same server, which no check watches. */
+    SimDisk refounded(RandomGenerator itsRandom) {
+        return unwatched(itsRandom, Observer.NONE);
+    }
+
+    private SimDisk unwatched(RandomGenerator itsRandom, Observer itsObserver) {
+        final SimDisk other = new SimDisk(nodeId, clusterId, maxCommandLength, pendingLimit, schedule, itsRandom,
+            Faults.none().disk(), itsObserver);
+        other.durability = durability;
+        return other;
+    }
+
+    /** Returns a disk that holds what this one has forced, and that no check watches. */
+    SimDisk twin(RandomGenerator itsRandom) {
+        final SimDisk other = unwatched(itsRandom, new Observer() {
+            @Override
+            public LogEntry find(long index, long term) {
+                return observer.find(index, term);
+            }
+        });
+        other.putBack(new Copy(image, currentTerm, votedFor, boots, standing));
+        other.image.compactTo(image.firstIndex());
+        other.snapshots.copyFrom(snapshots);
+        other.committed = committed;
+        other.storeId = storeId;
+        other.namedStoreId = namedStoreId;
+        return other;
+    }
+
     /** All that a disk holds, as of some moment. */
     public record Copy(LogImage log, long currentTerm, int votedFor, long boots, Storage.Standing standing) {
     }
@@ -287,6 +374,7 @@ public final class SimDisk implements CommittedLog.Disk {
     }
 
     private void loseLog() {
+        committed = Optional.empty();
         if (isVoter()) {
             lost = surviving().copy();
         }
@@ -428,6 +516,7 @@ public final class SimDisk implements CommittedLog.Disk {
         @Override
         public void demote(long bootCounter) {
             standing = Storage.Standing.VOTE_LOST;
+            foundingStoreId = 0;
             boots = Math.max(boots, bootCounter);
         }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +57,8 @@ public final class SimNetwork {
     }
 
     private static final int MARGIN = 40;
+    /** In place of a count of moves: the address of a second process with a node's id. */
+    private static final int BESIDE = 0;
 
     /**
      * Where a node is, or was.
@@ -86,6 +89,9 @@ public final class SimNetwork {
 
     /** A frame that has arrived and waits for its receiver to poll. */
     private static final class Arrived {
+        /** In place of a pair: the frame takes no room in any window. */
+        private static final int UNCOUNTED = -1;
+
         private final int pair;
         private final byte[] frame;
 
@@ -102,6 +108,9 @@ public final class SimNetwork {
     private final RandomGenerator random;
     private final Observer observer;
     private final Endpoint[] endpoints;
+    private final Endpoint[] beside;
+    /** The nodes that exchange frames with those processes. */
+    private IntPredicate meetsThoseBeside = node -> false;
     private final Address[] addresses;
     private final boolean[][] cut;
     private final long[][] lastArrival;
@@ -129,6 +138,7 @@ public final class SimNetwork {
         this.faults = faults;
         this.observer = observer;
         this.endpoints = new Endpoint[nodes];
+        this.beside = new Endpoint[nodes];
         this.addresses = new Address[nodes];
         Arrays.setAll(addresses, node -> new Address(node, 1));
         this.cut = new boolean[nodes][nodes];
@@ -146,6 +156,20 @@ public final class SimNetwork {
     /** Plugs in a process that is never killed. */
     public Transport connect(int node) {
         return connect(node, new KillSwitch(), () -> {});
+    }
+
+    /**
+     * Plugs in a second process with this id, at an address of its own. No observer sees its frames.
+     *
+     * @param companions the ids that it looks for at such addresses too
+     * @param meets      whether a node exchanges frames with such processes now
+     */
+    Transport connectBeside(int node, List<Integer> companions, IntPredicate meets) {
+        final Endpoint endpoint = new Endpoint(node, new KillSwitch(), () -> {});
+        companions.forEach(other -> endpoint.known[other] = new Address(other, BESIDE));
+        meetsThoseBeside = meets;
+        beside[node] = endpoint;
+        return endpoint;
     }
 
     /** Nothing of {@code node} runs any more; what it had not polled is gone. */
@@ -254,6 +278,9 @@ public final class SimNetwork {
         final int from = sender.node;
         final int to = address.node;
         final int pair = from * nodes + to;
+        if (sender.isBeside() || address.move == BESIDE) {
+            return sendBeside(sender, address, stream, buffer, offset, length);
+        }
         if (rule != null) {
             return sendByRule(sender, address, stream, buffer, offset, length);
         }
@@ -284,6 +311,22 @@ public final class SimNetwork {
                 inFlight[pair][stream] += length;
             }
         }
+        return Transport.ACCEPTED;
+    }
+
+    private int sendBeside(Endpoint sender, Address address, int stream, DirectBuffer buffer, int offset, int length) {
+        final byte[] frame = new byte[length];
+        buffer.getBytes(offset, frame);
+        final boolean isFromBeside = sender.isBeside();
+        schedule.after(random.nextLong(faults.minDelayNs(), faults.maxDelayNs() + 1), () -> {
+            final Endpoint receiver = address.move == BESIDE ? beside[address.node] : endpoints[address.node];
+            final boolean passes = address.move == BESIDE ? isFromBeside || meetsThoseBeside.test(sender.node)
+                : !isLost(sender.node, address) && meetsThoseBeside.test(address.node);
+            if (receiver != null && passes && random.nextDouble() >= faults.loss()) {
+                receiver.inbox.get(stream).add(new Arrived(Arrived.UNCOUNTED, frame));
+                receiver.wake.run();
+            }
+        });
         return Transport.ACCEPTED;
     }
 
@@ -372,6 +415,16 @@ public final class SimNetwork {
             this.wake = wake;
         }
 
+        private boolean isBeside() {
+            return beside[node] == this;
+        }
+
+        private void release(Arrived arrived, int stream) {
+            if (arrived.pair != Arrived.UNCOUNTED) {
+                inFlight[arrived.pair][stream] -= arrived.frame.length;
+            }
+        }
+
         /** The process is busy until then; what it sends meanwhile leaves then. */
         void holdUntil(long time) {
             heldUntil = time;
@@ -393,7 +446,7 @@ public final class SimNetwork {
                     + maxFrameLength[stream] + " fit on stream " + stream);
             }
             killSwitch.onCall();
-            return endpoints[node] == this && known[to] != null
+            return (endpoints[node] == this || isBeside()) && known[to] != null
                 ? send(this, known[to], stream, buffer, offset, length) : NOT_CONNECTED;
         }
 
@@ -404,13 +457,13 @@ public final class SimNetwork {
 
         @Override
         public long undeliveredBytes(int peer, int stream) {
-            return uplinks.isEmpty() ? 0 : uplinks.get(node).undeliveredBytes(peer, stream);
+            return uplinks.isEmpty() || isBeside() ? 0 : uplinks.get(node).undeliveredBytes(peer, stream);
         }
 
         @Override
         public String addressOf(int member) {
             if (member == node) {
-                return SimNetwork.this.addressOf(node);
+                return isBeside() ? new Address(node, BESIDE).toString() : SimNetwork.this.addressOf(node);
             }
             return member >= 0 && member < nodes && known[member] != null ? known[member].toString() : "";
         }
@@ -441,7 +494,7 @@ public final class SimNetwork {
                 final Queue<Arrived> queue = inbox.get(stream);
                 for (int i = 0; i < limit && !queue.isEmpty(); i++) {
                     final Arrived arrived = queue.remove();
-                    inFlight[arrived.pair][stream] -= arrived.frame.length;
+                    release(arrived, stream);
                     delivered++;
                     deliver(arrived.frame, handler);
                 }
@@ -462,7 +515,7 @@ public final class SimNetwork {
         private void clear() {
             for (int stream = 0; stream < STREAMS; stream++) {
                 for (final Arrived arrived : inbox.get(stream)) {
-                    inFlight[arrived.pair][stream] -= arrived.frame.length;
+                    release(arrived, stream);
                 }
                 inbox.get(stream).clear();
             }
@@ -477,6 +530,8 @@ public final class SimNetwork {
         public void close() {
             if (endpoints[node] == this) {
                 disconnect(node);
+            } else if (isBeside()) {
+                beside[node] = null;
             }
         }
     }

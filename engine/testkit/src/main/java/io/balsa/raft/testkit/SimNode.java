@@ -20,6 +20,7 @@ final class SimNode<R> {
     private final long clockOrigin;
     private final double clockRate;
     private SimProcess<R> process;
+    private Outsider<R> outsider;
     private int lives;
     private long aheadNs;
     private long wrongByMs;
@@ -32,7 +33,7 @@ final class SimNode<R> {
         this.disk = disk;
         // monotonic clocks have any origin, and drift
         this.clockOrigin = random.nextLong(1L << 50);
-        this.clockRate = 1 + (random.nextDouble() - 0.5) / 50;
+        this.clockRate = 1 + (random.nextDouble() - 0.5) * 2 * TrueTime.DRIFT;
     }
 
     int id() {
@@ -52,6 +53,7 @@ final class SimNode<R> {
     void jumpAhead(long ns) {
         world.note(id, Note.FAULT, "its clock jumps by ns ", ns);
         aheadNs += ns;
+        world.trueTime().onJump(ns);
     }
 
     /** What its clock shows, in milliseconds since 1970. Clocks differ by some milliseconds. */
@@ -64,6 +66,7 @@ final class SimNode<R> {
         world.note(id, "its clock is wrong by ms ", ms);
         wrongByMs = ms;
         mostAheadMs = Math.max(mostAheadMs, ms);
+        process().ifPresent(SimProcess::rouse); // no thread can know of a step when it goes to sleep
     }
 
     /** The most that its clock has ever been turned ahead. */
@@ -91,8 +94,17 @@ final class SimNode<R> {
         return process != null && process.status().role() == Role.LEADER;
     }
 
+    /** Lets another directory use this server's id and address, so that it cannot start; null ends that. */
+    void lendTo(Outsider<R> other) {
+        outsider = other;
+    }
+
+    Optional<Outsider<R>> outsider() {
+        return Optional.ofNullable(outsider);
+    }
+
     void start() {
-        if (process == null) {
+        if (process == null && outsider == null) {
             lives++;
             world.note(id, "starts, life ", lives);
             try {

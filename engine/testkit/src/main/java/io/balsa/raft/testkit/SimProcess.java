@@ -161,6 +161,9 @@ final class SimProcess<R> implements StateMachine<R> {
         final boolean hasLed = before.role() == Role.LEADER && status.role() == Role.LEADER
             && before.term() == status.term();
         world.onStatus(node, life, status, hasLed ? Optional.of(before.members().index()) : Optional.empty());
+        if (status.removed() && !before.removed()) {
+            world.onOut(node);
+        }
     }
 
     /** Checks what a leader has committed in the cycle that ends it, by a configuration that its followers may lack. */
@@ -217,22 +220,46 @@ final class SimProcess<R> implements StateMachine<R> {
         final R reply = machine.apply(index, term, command, offset, length);
         lastApplied = index;
         world.afterApply(node, index, term, content, stateHash(), reply);
+        timed().ifPresent(timed -> world.afterTimed(node, index, timed));
         return reply;
+    }
+
+    /** Returns the machine, if it is told the time. */
+    Optional<Timed> timed() {
+        return machine instanceof Timed timed ? Optional.of(timed) : Optional.empty();
     }
 
     /** An entry tells the machine the time. */
     void onTime(long index, long millis, Timed timed) {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[Long.BYTES]);
         bytes.putLong(0, millis, ByteOrder.LITTLE_ENDIAN);
-        world.beforeApply(node, lastApplied, index, log.memory().get(index).term(), Mix.bytes(bytes, 0, Long.BYTES));
+        final LogEntry entry = log.memory().get(index);
+        world.beforeApply(node, lastApplied, index, entry.term(),
+            entry.command().length == Long.BYTES ? Mix.bytes(bytes, 0, Long.BYTES) : entry.content());
         timed.onTime(index, millis);
         lastApplied = index;
         world.onTime(node, index, millis, stateHash());
+        world.afterTimed(node, index, timed);
     }
 
     @Override
     public long stateHash() {
         return machine.stateHash();
+    }
+
+    @Override
+    public int stateHashVersion() {
+        return machine.stateHashVersion();
+    }
+
+    @Override
+    public void onLevel(int level) {
+        machine.onLevel(level);
+    }
+
+    @Override
+    public String describe(DirectBuffer command, int offset, int length) {
+        return machine.describe(command, offset, length);
     }
 
     @Override

@@ -158,6 +158,11 @@ public final class SimSnapshots implements SnapshotStore {
             Arrays.copyOfRange(stored.getLast().bytes, stored.getLast().stateOffset(), stored.getLast().bytes.length));
     }
 
+    /** Takes over the whole snapshots of another disk. */
+    synchronized void copyFrom(SimSnapshots other) {
+        other.stored.forEach(one -> stored.add(new Stored(one.snapshot, one.bytes.clone())));
+    }
+
     /** As on a disk that was replaced. */
     synchronized void clear() {
         stored.clear();

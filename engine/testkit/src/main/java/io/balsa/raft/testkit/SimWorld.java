@@ -16,11 +16,13 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Deciders;
 import io.balsa.raft.testkit.checks.ElectionSafety;
 import io.balsa.raft.testkit.checks.LeaderCompleteness;
 import io.balsa.raft.testkit.checks.LogMatching;
+import io.balsa.raft.testkit.checks.Removals;
 import io.balsa.raft.testkit.checks.StateMachineSafety;
 import io.balsa.raft.testkit.checks.TimeSafety;
 import io.balsa.raft.testkit.checks.Violation;
@@ -112,12 +114,17 @@ final class SimWorld<R> {
     private final VoteSafety voteSafety = new VoteSafety();
     private final StateMachineSafety stateMachineSafety = new StateMachineSafety();
     private final TimeSafety timeSafety = new TimeSafety();
+    private final TrueTime trueTime = new TrueTime(schedule);
+    /** Time that former voters have set ahead runs on from there. */
+    private long timeAheadMs;
     private final CommittedLog committed;
     private final LeaderCompleteness leaderCompleteness;
     private final FrameView frame = new FrameView();
     private final SimTransfers transfers = new SimTransfers();
     private long fingerprint;
     private long snapshots;
+    /** Whether snapshots hold the hash with its version, or none. Their state is then checked at a restore only. */
+    private boolean hasHashVersion;
     private Violation violation;
 
     SimWorld(Setup setup, Supplier<? extends StateMachine<R>> machine, SplittableRandom random, Faults faults,
@@ -212,6 +219,13 @@ final class SimWorld<R> {
         });
     }
 
+    /** A node has come to take itself for out of the group. */
+    void onOut(SimNode<R> node) {
+        note(node.id(), "takes itself for out");
+        guarded(() -> Removals.requireProof(node.id(), node.disk().storeId(), log(node).last(),
+            committed.lastIndex() == 0 ? null : committed.get(committed.lastIndex())));
+    }
+
     /** A client was told that {@code index} is committed. */
     void onCommitted(SimNode<R> node, long index) {
         guarded(() -> onCommittedUpTo(node, index));
@@ -236,11 +250,24 @@ final class SimWorld<R> {
     void onTime(SimNode<R> node, long index, long millis, long stateHash) {
         guarded(() -> {
             final LogEntry entry = log(node).get(index);
-            final long latestMs = wallClock() + SimNode.MOST_APART_MS + mostAheadMs(entry.configuration())
-                + 3 * node.config().heartbeatInterval().toMillis();
+            timeAheadMs = Math.max(timeAheadMs, mostAheadMs(entry.configuration()));
+            final long latestMs = wallClock() + SimNode.MOST_APART_MS + timeAheadMs
+                + 3 * node.config().heartbeatInterval().toMillis()
+                + (TrueTime.isMonotonic(entry) ? trueTime.mostGainedMs() : 0);
             stateMachineSafety.afterApply(node.id(), index, entry.term(), entry.content(), stateHash, null);
             timeSafety.onTime(node.id(), index, millis, latestMs);
         });
+    }
+
+    /** A machine that is told the time has applied a command or a time. */
+    void afterTimed(SimNode<R> node, long index, Timed machine) {
+        if (machine.countsLifetimes()) {
+            guarded(() -> trueTime.onApplied(log(node).get(index), machine.now(), machine.wakeAt() != Timed.NEVER));
+        }
+    }
+
+    TrueTime trueTime() {
+        return trueTime;
     }
 
     /** By how much the clocks of a majority of these voters have ever been ahead. */
@@ -305,6 +332,9 @@ final class SimWorld<R> {
             if (transcript.isOn()) {
                 transcript.line(schedule.now(), from, "-> n" + to + " " + frame.describe());
             }
+            if (sender.outsider().isPresent()) {
+                return; // the checks below speak of the member's own disk
+            }
             guarded(() -> {
                 if (frame.from() != from || frame.to() != to) {
                     throw new Violation("n" + from + " sends n" + to + " a frame from " + frame.from() + " to "
@@ -352,6 +382,7 @@ final class SimWorld<R> {
                 note(node, "has members " + Deciders.describe(entry));
             }
             guarded(() -> logMatching.onAppend(node, entry));
+            trueTime.onAppend(entry);
             story.onAppend(nodes.get(node), entry);
         }
 
@@ -379,7 +410,7 @@ final class SimWorld<R> {
         public void onSnapshot(int node, SnapshotStore.Snapshot snapshot) {
             note(node, "saves ", snapshot);
             snapshots++;
-            if (!story.hasSessions()) {
+            if (!story.hasSessions() && !hasHashVersion) {
                 guarded(() -> stateMachineSafety.holdsState(node, snapshot.index(), snapshot.stateHash()));
             }
         }
@@ -436,7 +467,9 @@ final class SimWorld<R> {
     }
 
     StateMachine<R> newMachine(int node) {
-        return machineOf.apply(node);
+        final StateMachine<R> machine = machineOf.apply(node);
+        hasHashVersion |= machine.stateHashVersion() > 0;
+        return machine;
     }
 
     RandomGenerator newRandom() {

@@ -31,6 +31,21 @@ final class TimedProcess<R> implements StateMachine<R>, Timed {
     }
 
     @Override
+    public int stateHashVersion() {
+        return process.stateHashVersion();
+    }
+
+    @Override
+    public void onLevel(int level) {
+        process.onLevel(level);
+    }
+
+    @Override
+    public String describe(DirectBuffer command, int offset, int length) {
+        return process.describe(command, offset, length);
+    }
+
+    @Override
     public Optional<View> freeze() {
         return process.freeze();
     }
@@ -53,6 +68,26 @@ final class TimedProcess<R> implements StateMachine<R>, Timed {
     @Override
     public long wakeAt() {
         return machine.wakeAt();
+    }
+
+    @Override
+    public void onDate(long millis) {
+        machine.onDate(millis);
+    }
+
+    @Override
+    public long date() {
+        return machine.date();
+    }
+
+    @Override
+    public boolean countsLifetimes() {
+        return machine.countsLifetimes();
+    }
+
+    @Override
+    public void onLag(boolean lags) {
+        machine.onLag(lags);
     }
 
     @Override

@@ -15,6 +15,12 @@
  * <li>Replicas have equal replies and state hashes.
  * <li>Each operation is answered once, and a rejected command is never applied.
  * <li>A read shows all that was committed before it began.
+ * <li>While a timer runs, the time of a machine passes no faster than true time, whatever the wall clocks show. Once
+ * they are corrected, the next timer fires by itself.
+ * <li>No joint entry needs a member that was down before its change was asked for.
+ * <li>A replaced directory never has its seat again, and a second founding takes no part in the first, whether it
+ * runs at a member's address or beside it. Once it has its proof it stays out across a restart.
+ * <li>A node takes itself for out only after a committed removal or replacement of its directory.
  * <li>A node has no work due before the time until which it asked to sleep.
  * </ul>
  *

@@ -14,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
 /** Reads and writes numbers as C's {@code strtod} and {@code printf} do. */
 @NullMarked
 public final class Numbers {
+    /** A double holds every integer of so many digits. */
+    private static final int EXACT_DIGITS = 15;
     private static final Pattern SYNTAX = Pattern.compile("\\s*+(?<sign>[-+]?)(?:"
         + "(?<hex>0x(?:\\p{XDigit}++\\.?+\\p{XDigit}*+|\\.\\p{XDigit}++))(?<power>p[-+]?\\d++)?"
         + "|(?<decimal>(?:\\d++\\.?+\\d*+|\\.\\d++)(?:e[-+]?\\d++)?)|(?<nan>nan)|inf(?:inity)?)\\s*+",
@@ -25,6 +27,9 @@ public final class Numbers {
     /** Returns the number that the text spells, or nil. */
     public static Object parse(String text, Budget budget) {
         budget.step(8L + text.length());
+        if (isShortInteger(text)) {
+            return (double) Long.parseLong(text);
+        }
         final Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
             return NIL;
@@ -38,6 +43,15 @@ public final class Numbers {
             magnitude = parts.group("nan") != null ? Double.NaN : Double.POSITIVE_INFINITY;
         }
         return "-".equals(parts.group("sign")) ? -magnitude : magnitude;
+    }
+
+    /** Most numbers in scripts are counts and times, for which the pattern is slow. */
+    private static boolean isShortInteger(String text) {
+        boolean digits = !text.isEmpty() && text.length() <= EXACT_DIGITS;
+        for (int i = 0; digits && i < text.length(); i++) {
+            digits = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+        }
+        return digits;
     }
 
     /** Drops the fraction. A number beyond 64 bits gives the least long, as in Redis on x86. */

@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.data.input;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
@@ -16,7 +17,19 @@ final class GzipMembers extends GZIPInputStream {
     private boolean ended;
 
     GzipMembers(InputStream packed) throws IOException {
-        super(packed, BUFFER);
+        super(new NeverDry(packed), BUFFER);
+    }
+
+    /** The library looks for a further member only where bytes are available, which many streams never say. */
+    private static final class NeverDry extends FilterInputStream {
+        NeverDry(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int available() {
+            return 1;
+        }
     }
 
     @Override

@@ -4,73 +4,106 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.task.FileStamp;
+import io.balsa.mapreduce.task.Split;
 
 /** An open input file, known by its first bytes and not by its name. */
 final class InputFile implements AutoCloseable {
-    /** How much of a file is looked at to tell what it is. */
-    private static final int HEAD = 1 << 16;
+    /** How much of a file is looked at to tell what it is. Stamps hold a checksum of as much, so it must stay. */
+    static final int HEAD = 1 << 16;
 
-    private final FileChannel file;
-    private final Optional<Packing> packing;
-    private final byte[] head;
-    private final TextKind kind;
-    /** Of a packed file, from its beginning. */
-    private final InputStream unpacked;
+    private final InputFiles files;
+    private final String name;
+    private final long least;
+    private final long most;
+    /** The first bytes as they are stored. */
+    private byte[] first = {};
+    private byte[] head = {};
+    private boolean packed;
+    private TextKind kind;
+    /** What follows the head, unpacked; or what {@link #from} has opened further on. */
+    private InputStream rest;
 
-    private InputFile(FileChannel file, JobSpec spec) throws IOException {
-        this.file = file;
-        final byte[] first = first(file);
-        packing = spec.encoding().equals(JobSpec.NO_ENCODING) ? Optional.empty() : Packing.of(first);
-        if (packing.isPresent()) {
-            final InputStream in = packing.get().open(Channels.newInputStream(file.position(0)));
-            head = head(in);
-            unpacked = new SequenceInputStream(new ByteArrayInputStream(head), in);
-        } else {
+    private InputFile(InputFiles files, String name, long least, long most) throws IOException {
+        this.files = files;
+        this.name = name;
+        this.least = least;
+        this.most = most;
+        rest = stored(0);
+    }
+
+    /** Opens the file of a split, and fails if it differs from what was submitted. */
+    static InputFile open(InputFiles files, Split split, JobSpec spec) throws IOException {
+        if (split.stamp().isEmpty()) {
+            return new InputFile(files, split.file(), split.to(), Long.MAX_VALUE).begin(spec, Optional.empty());
+        }
+        final FileStamp stamp = split.stamp().get();
+        final InputFile file;
+        try {
+            file = new InputFile(files, split.file(), stamp.length(), stamp.length());
+        } catch (final IOException e) {
+            Stamps.check(files, split.file(), stamp); // which may know a better reason
+            throw e;
+        }
+        return file.begin(spec, split.stamp());
+    }
+
+    /** Opens the first {@code length} bytes of a file, or as many as it has. */
+    static InputFile open(InputFiles files, String name, long length, JobSpec spec) throws IOException {
+        return new InputFile(files, name, 0, length).begin(spec, Optional.empty());
+    }
+
+    private InputStream stored(long position) throws IOException {
+        return new SubmittedBytes(files.open(name, position), position, least, most);
+    }
+
+    private InputFile begin(JobSpec spec, Optional<FileStamp> stamp) throws IOException {
+        try {
+            if (stamp.isPresent()) {
+                Stamps.check(files, name, stamp.get()); // once it is open: until then NFS may tell a cached length
+            }
+            first = read((int) Math.min(HEAD, most));
+            if (stamp.isPresent()) {
+                Stamps.checkHead(first, stamp.get());
+            }
             head = first;
-            unpacked = InputStream.nullInputStream();
-        }
-        kind = TextKind.of(head, spec);
-    }
-
-    static InputFile open(Path path, JobSpec spec) throws IOException {
-        final FileChannel file = FileChannel.open(path, StandardOpenOption.READ);
-        try {
-            return new InputFile(file, spec);
+            final Optional<Packing> packing =
+                spec.encoding().equals(JobSpec.NO_ENCODING) ? Optional.empty() : Packing.of(first);
+            if (packing.isPresent()) {
+                rest = packing.get().open(from(0));
+                head = rest.readNBytes(HEAD);
+                packed = true;
+            }
+            kind = TextKind.of(head, spec);
+            return this;
         } catch (final IOException | RuntimeException | Error e) {
-            file.close();
+            close(); // unpackers hold memory outside the heap
             throw e;
         }
     }
 
-    /** Unpackers hold memory outside the heap, so they must be closed. */
-    private static byte[] head(InputStream in) throws IOException {
-        try {
-            return in.readNBytes(HEAD);
-        } catch (final IOException | RuntimeException | Error e) {
-            in.close();
-            throw e;
-        }
-    }
-
-    private static byte[] first(FileChannel file) throws IOException {
-        final ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(HEAD, Math.max(file.size(), 1)));
-        while (bytes.hasRemaining() && file.read(bytes, bytes.position()) >= 0) {
-            // until it is full or the file ends
-        }
-        return Arrays.copyOf(bytes.array(), bytes.position());
+    private byte[] read(int length) throws IOException {
+        final byte[] bytes = new byte[length];
+        final int count = rest.readNBytes(bytes, 0, length);
+        return count == length ? bytes : Arrays.copyOf(bytes, count);
     }
 
     boolean isPacked() {
-        return packing.isPresent();
+        return packed;
+    }
+
+    /** Tells whether all stored bytes were read when the file was opened. */
+    boolean isInMemory() {
+        return first.length == most;
+    }
+
+    /** Returns the first bytes as they are stored. */
+    byte[] first() {
+        return first;
     }
 
     /** Returns the first bytes, unpacked. */
@@ -82,14 +115,18 @@ final class InputFile implements AutoCloseable {
         return kind;
     }
 
-    /** Returns the file's bytes, unpacked, from {@code position} on; that of a packed file must be 0. */
+    /** Returns the file's bytes, unpacked, from {@code position} on; that of a packed file must be 0. Call it once. */
     InputStream from(long position) throws IOException {
-        return isPacked() ? unpacked : Channels.newInputStream(file.position(position));
+        if (position > head.length) {
+            rest.close();
+            rest = stored(position);
+            return rest;
+        }
+        return new SequenceInputStream(new ByteArrayInputStream(head, (int) position, head.length), rest);
     }
 
     @Override
     public void close() throws IOException {
-        unpacked.close();
-        file.close();
+        rest.close();
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.mapreduce.data.input;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 
 import io.balsa.mapreduce.JobSpec;
 
@@ -15,9 +14,9 @@ public final class LineNumber {
     }
 
     /** Returns {@code FILE, line N}, or {@code FILE, byte N} where counting lines would take long. */
-    public static String describe(String file, long position, JobSpec spec) {
+    public static String describe(InputFiles files, String file, long position, JobSpec spec) {
         if (position <= FARTHEST) {
-            try (InputFile input = InputFile.open(Path.of(file), spec)) {
+            try (InputFile input = InputFile.open(files, file, Long.MAX_VALUE, spec)) {
                 return file + ", line " + (1 + ends(input, position));
             } catch (final IOException e) {
                 // it is gone: then its position is all that can be told

@@ -3,8 +3,7 @@ package io.balsa.mapreduce.data.input;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
-import java.nio.file.Path;
+import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -16,7 +15,7 @@ import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
 
 /**
- * Cuts a split into records, a little of it in memory at a time. A line belongs to the split in which it begins:
+ * Cuts splits into records, a little of one in memory at a time. A line belongs to the split in which it begins:
  * a reader passes over the line that began before its split, and reads the last one to its end, beyond its split.
  */
 public final class SplitReader {
@@ -28,13 +27,14 @@ public final class SplitReader {
     /** A split that nobody cuts ends with its file. */
     private static final long NO_END = Long.MAX_VALUE;
 
-    private final Split split;
+    private final InputFiles files;
     private final JobSpec spec;
     private final InputFormat format;
     private final long memory;
     private final TaskControl control;
     private final InputRecord record;
     private byte[] buffer;
+    private Split split;
     /** Where in the file the buffer begins. */
     private long position;
     private int filled;
@@ -50,63 +50,82 @@ public final class SplitReader {
         return spec.format() == InputFormat.WHOLE_FILES ? spec.taskMemory() / 2 : spec.taskMemory() / 4;
     }
 
-    public SplitReader(Split split, JobSpec spec, TaskControl control) {
-        this.split = split;
+    public SplitReader(InputFiles files, JobSpec spec, TaskControl control) {
+        this.files = files;
         this.spec = spec;
         this.control = control;
         format = spec.format();
         record = new InputRecord(spec.inputFolder());
-        checks = !spec.encoding().equals(JobSpec.NO_ENCODING);
         memory = memoryOf(spec);
         buffer = new byte[Math.clamp(memory / 2, LEAST_CHUNK, CHUNK) + SLACK];
     }
 
     /** Whether the records of a file are its own bytes. */
-    public static boolean givesBytesOf(String file, JobSpec spec) throws IOException {
-        try (InputFile input = InputFile.open(Path.of(file), spec)) {
+    public static boolean givesBytesOf(Split split, JobSpec spec) throws IOException {
+        try (InputFile input = open(InputFiles.LOCAL, split, spec)) {
             return input.kind().isPlain() && input.kind().mark() == 0 && !input.isPacked();
         }
     }
 
-    /** Returns what may be wrong with the text that was read, in one line that names the file and what to do. */
-    public Optional<String> warning() {
+    /**
+     * Gives all records of a split to {@code consumer}; a last line without an end is one too. The next call overwrites
+     * their bytes.
+     *
+     * @return what may be wrong with the text, in one line that names the file and what to do
+     * @throws IOException if the file cannot be read, or differs from what was submitted
+     */
+    public Optional<String> read(Split next, RecordConsumer consumer) throws IOException, TaskException {
+        split = next;
+        position = 0;
+        filled = 0;
+        ended = false;
+        checks = !spec.encoding().equals(JobSpec.NO_ENCODING);
+        warning = Optional.empty();
+        try (InputFile file = open(files, split, spec)) {
+            // If an older program has cut a packed file, the task that reads its beginning reads it all.
+            if (!file.isPacked() || split.from() == 0) {
+                read(file, consumer);
+            }
+            if (split.stamp().isPresent() && !file.isInMemory()) {
+                checkUnchanged(files, split, spec);
+            }
+        }
         return warning;
     }
 
-    /** Gives all records to {@code consumer}; a last line without an end is one too. */
-    public void read(RecordConsumer consumer) throws IOException, TaskException {
-        try (InputFile file = open()) {
-            if (file.isPacked() && split.from() > 0) {
-                return; // an older program has cut it: the task that reads its beginning reads it all
-            }
-            final TextKind kind = file.kind();
-            mark = kind.mark();
-            if (!kind.doubt().isEmpty() && split.from() == 0) {
-                warn(split.file() + " " + kind.doubt());
-            }
-            final boolean whole = file.isPacked() || Splits.isWhole(spec);
-            final long to = whole ? NO_END : split.to();
-            if (format == InputFormat.WHOLE_FILES) {
-                readWhole(input(file, 0), kind, consumer);
-            } else if (kind.isPlain()) {
-                // One byte earlier: if that ends a line, the next one is ours.
-                position = whole ? 0 : Math.max(0, split.from() - 1);
-                readLines(input(file, position), to, consumer);
-            } else {
-                final DecodedLines lines =
-                    new DecodedLines(split, kind, record, format == InputFormat.BLOCKS, (int) (memory / 2));
-                lines.read(input(file, lines.start()), to, consumer);
-                if (checks && lines.firstReplaced() >= 0) {
-                    warnOfEncoding(lines.firstReplaced(), kind.charset());
-                }
+    /** Fails if the file of a split differs from what was submitted: it may have changed while it was read. */
+    public static void checkUnchanged(InputFiles files, Split split, JobSpec spec) throws IOException {
+        open(files, split, spec).close();
+    }
+
+    private void read(InputFile file, RecordConsumer consumer) throws IOException, TaskException {
+        final TextKind kind = file.kind();
+        mark = kind.mark();
+        if (!kind.doubt().isEmpty() && split.from() == 0) {
+            warn(split.file() + " " + kind.doubt());
+        }
+        final boolean whole = file.isPacked() || Splits.isWhole(spec);
+        final long to = whole ? NO_END : split.to();
+        if (format == InputFormat.WHOLE_FILES) {
+            readWhole(input(file, 0), kind, consumer);
+        } else if (kind.isPlain()) {
+            // One byte earlier: if that ends a line, the next one is ours.
+            position = whole ? 0 : Math.max(0, split.from() - 1);
+            readLines(input(file, position), to, consumer);
+        } else {
+            final DecodedLines lines =
+                new DecodedLines(split, kind, record, format == InputFormat.BLOCKS, (int) (memory / 2));
+            lines.read(input(file, lines.start()), to, consumer);
+            if (checks && lines.firstReplaced() >= 0) {
+                warnOfEncoding(lines.firstReplaced(), kind.charset());
             }
         }
     }
 
-    private InputFile open() throws IOException {
+    private static InputFile open(InputFiles files, Split split, JobSpec spec) throws IOException {
         try {
-            return InputFile.open(Path.of(split.file()), spec);
-        } catch (final FileSystemException e) {
+            return InputFile.open(files, split, spec);
+        } catch (final NoSuchFileException e) {
             throw e; // names the file itself
         } catch (final IOException e) {
             throw TaskInput.unreadable(split.file(), e);
@@ -114,7 +133,11 @@ public final class SplitReader {
     }
 
     private TaskInput input(InputFile file, long from) throws IOException {
-        return new TaskInput(file.from(from), file.isPacked(), split.file(), control);
+        try {
+            return new TaskInput(file.from(from), file.isPacked() || file.isInMemory(), split.file(), control);
+        } catch (final IOException e) {
+            throw TaskInput.unreadable(split.file(), e);
+        }
     }
 
     private void warn(String what) {
@@ -123,7 +146,7 @@ public final class SplitReader {
     }
 
     private void warnOfEncoding(long at, Charset charset) {
-        warn(LineNumber.describe(split.file(), at, spec) + " has bytes that are not " + charset
+        warn(LineNumber.describe(files, split.file(), at, spec) + " has bytes that are not " + charset
             + ", and letters are lost; give --encoding, such as windows-1252");
     }
 

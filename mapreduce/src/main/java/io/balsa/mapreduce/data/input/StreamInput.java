@@ -27,10 +27,6 @@ final class StreamInput {
         return STDIN.contains(input);
     }
 
-    static boolean isStream(Path path) {
-        return isStdin(path.toString()) || Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path);
-    }
-
     /** Reads it to its end into {@code folder}, and returns the file, whose name is the only one of its kind there. */
     static Path keep(Path stream, Path folder) {
         final String name = isStdin(stream.toString()) ? "stdin" : stream.getFileName().toString();

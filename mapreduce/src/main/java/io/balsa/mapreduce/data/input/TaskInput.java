@@ -9,13 +9,14 @@ import io.balsa.mapreduce.task.TaskControl;
 /** Reads a file for a task: lets other tasks compute while the disk works, and names the file if it cannot be read. */
 final class TaskInput {
     private final InputStream in;
-    private final boolean packed;
+    private final boolean computes;
     private final String file;
     private final TaskControl control;
 
-    TaskInput(InputStream in, boolean packed, String file, TaskControl control) {
+    /** @param computes whether reading is work and no waiting, as unpacking is */
+    TaskInput(InputStream in, boolean computes, String file, TaskControl control) {
         this.in = in;
-        this.packed = packed;
+        this.computes = computes;
         this.file = file;
         this.control = control;
     }
@@ -23,8 +24,7 @@ final class TaskInput {
     /** Returns how many bytes were read, -1 at the end. */
     int read(byte[] bytes, int offset, int length) throws IOException {
         try {
-            // Unpacking is work and no waiting.
-            return packed ? in.read(bytes, offset, length) : control.blocking(() -> in.read(bytes, offset, length));
+            return computes ? in.read(bytes, offset, length) : control.blocking(() -> in.read(bytes, offset, length));
         } catch (final IOException e) {
             throw unreadable(file, e);
         } catch (final RuntimeException e) {

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Partitioner;
+import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.SplitReader;
 import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.Partitions;
@@ -17,6 +19,7 @@ import io.balsa.mapreduce.data.scope.TaskScope;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.MapResult;
 import io.balsa.mapreduce.task.MapTask;
+import io.balsa.mapreduce.task.MapWarning;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.Sums;
@@ -31,11 +34,11 @@ public final class MapRun {
     private final Mapping mapping;
     private final Path directory;
 
-    public MapRun(MapTask task, TaskControl control) {
+    public MapRun(MapTask task, InputFiles files, TaskControl control) {
         this.task = task;
         spec = task.spec();
         scope = new TaskScope("map " + task.map() + " of job " + spec.name(), spec, control);
-        mapping = new Mapping(spec, control, scope);
+        mapping = new Mapping(spec, files, control, scope);
         directory = JobFiles.workDir(spec, task.jobId());
     }
 
@@ -44,7 +47,7 @@ public final class MapRun {
         try {
             scope.progress();
             JobFiles.makeWorkDir(spec, task.jobId());
-            final MapResult result = map(code);
+            final MapResult result = spec.reduces() == 0 ? mapToOutput(code) : map(code);
             done = true;
             return result;
         } catch (final Ending e) {
@@ -66,19 +69,36 @@ public final class MapRun {
         try (MapStore store = new MapStore(task, code, new Partitions(partitioner, spec.reduces()),
             spec.taskMemory() - SplitReader.memoryOf(spec), directory)) {
             final MapSink sink = new MapSink(scope, store, code.hasNumbers());
-            mapping.run(task.split(), code, sink);
-            final List<Run> runs = store.finish();
-            final List<SkippedRecord> skipped = mapping.skipped();
-            final Stream<String> examples = Stream.concat(mapping.warnings().values().stream().map(Sums::warning),
-                skipped.stream().limit(Sums.MAX_EXAMPLES).map(SkippedRecord::toString));
-            return new MapResult(runs, new Sums(mapping.recordsIn(), sink.emitted(), skipped.size(), examples.toList(),
-                scope.counters()), skipped);
+            mapping.run(task.input(), code, sink);
+            return result(store.finish(), sink);
         }
+    }
+
+    private MapResult mapToOutput(JobCode code) throws Exception {
+        try (DirectOutput output = new DirectOutput(task, code, scope)) {
+            final MapSink sink = new MapSink(scope, output, code.hasNumbers());
+            mapping.run(task.input(), code, sink);
+            return result(scope.blocking(output::finish), sink);
+        }
+    }
+
+    private MapResult result(List<Run> runs, MapSink sink) {
+        final List<SkippedRecord> skipped = mapping.skipped();
+        final Stream<String> examples = Stream.concat(warning().map(MapWarning::example).stream(),
+            skipped.stream().limit(Sums.MAX_EXAMPLES).map(SkippedRecord::toString));
+        return new MapResult(runs, new Sums(mapping.recordsIn(), sink.emitted(), skipped.size(), examples.toList(),
+            scope.counters()), skipped, mapping.warnings());
+    }
+
+    /** Coordinators that take indexed runs know no splits, and older ones expect the text alone. */
+    private Optional<MapWarning> warning() {
+        return mapping.warnings().entrySet().stream().findFirst().map(first -> new MapWarning(first.getValue(),
+            task.indexed() ? first.getKey() : "", mapping.warnings().size() - 1));
     }
 
     private void removeRuns() throws TaskException {
         try {
-            for (int reduce = 0; reduce < spec.reduces(); reduce++) {
+            for (int reduce = 0; reduce < (task.indexed() || spec.reduces() == 0 ? 1 : spec.reduces()); reduce++) {
                 Files.deleteIfExists(task.run(reduce));
             }
         } catch (final IOException e) {

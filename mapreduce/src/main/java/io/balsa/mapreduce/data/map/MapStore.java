@@ -34,7 +34,6 @@ final class MapStore implements PairStore, AutoCloseable {
     private final Optional<LongCombiner> longCombiner;
     private final Optional<ValueCombiner<?, ?>> valueCombiner;
     private final Spills spills;
-    private final Path directory;
     private final SegmentWriter segment = new SegmentWriter();
     private PairBuffer pairs;
     private boolean combining;
@@ -49,7 +48,6 @@ final class MapStore implements PairStore, AutoCloseable {
         this.task = task;
         this.budget = budget;
         this.partitions = partitions;
-        this.directory = directory;
         final Optional<Object> combiner = code.combiner();
         longCombiner = combiner.filter(LongCombiner.class::isInstance).map(LongCombiner.class::cast);
         valueCombiner = combiner.filter(Combiner.class::isInstance)
@@ -161,13 +159,23 @@ final class MapStore implements PairStore, AutoCloseable {
             // Empty and small, so that there is memory for merging.
             pairs = newBuffer();
         }
-        try (RunFiles runs = new RunFiles(task, segment)) {
-            if (spills.isEmpty()) {
-                drainCombined(runs);
-            } else {
-                combine(spills::merge, runs);
+        if (task.indexed()) {
+            try (SpillFile.Writer file = new SpillFile.Writer(task.run(0), task.spec().reduces(), segment)) {
+                drainAll(file);
+                return List.of(file.finishIndexed(task.attempt()));
             }
+        }
+        try (RunFiles runs = new RunFiles(task, segment)) {
+            drainAll(runs);
             return runs.finish();
+        }
+    }
+
+    private void drainAll(PairSink sink) throws IOException {
+        if (spills.isEmpty()) {
+            drainCombined(sink);
+        } else {
+            combine(spills::merge, sink);
         }
     }
 

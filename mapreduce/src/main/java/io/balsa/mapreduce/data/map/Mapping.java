@@ -12,12 +12,14 @@ import io.balsa.mapreduce.InputRecord;
 import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Mapper;
+import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.LineNumber;
 import io.balsa.mapreduce.data.input.RecordConsumer;
 import io.balsa.mapreduce.data.input.SplitReader;
 import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.data.scope.TaskScope;
+import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
@@ -25,16 +27,20 @@ import io.balsa.mapreduce.task.TaskControl;
 /** Gives the records of a split to the job's mapper, and lets what it throws be the end, or leaves the record out. */
 public final class Mapping {
     private final JobSpec spec;
-    private final TaskControl control;
+    private final InputFiles files;
+    private final SplitReader reader;
     private final TaskScope scope;
     private final List<SkippedRecord> skipped = new ArrayList<>();
     private final Map<String, String> warnings = new TreeMap<>();
     private long recordsIn;
+    /** How many records the splits before the present one have skipped. */
+    private int skippedBefore;
 
-    public Mapping(JobSpec spec, TaskControl control, TaskScope scope) {
+    public Mapping(JobSpec spec, InputFiles files, TaskControl control, TaskScope scope) {
         this.spec = spec;
-        this.control = control;
+        this.files = files;
         this.scope = scope;
+        reader = new SplitReader(files, spec, control);
     }
 
     public List<SkippedRecord> skipped() {
@@ -58,12 +64,23 @@ public final class Mapping {
             ? TypedMapper.of(typed, code.keyCodec(), code.valueCodec()) : (ByteMapper) mapper;
     }
 
-    public void run(Split split, JobCode code, MapSink sink) throws Exception {
+    /**
+     * Maps the splits in their order. Each gets a new mapper and may skip its own records, so the result is the same
+     * however small files are packed.
+     */
+    public void run(MapInput input, JobCode code, MapSink sink) throws Exception {
+        for (final Split split : input.splits()) {
+            scope.step(); // empty files have no records
+            skippedBefore = skipped.size();
+            run(split, code, sink);
+        }
+    }
+
+    private void run(Split split, JobCode code, MapSink sink) throws Exception {
         final ByteMapper mapper = mapper(code);
         mapper.open(scope);
-        final SplitReader reader = new SplitReader(split, spec, control);
-        reader.read(spec.maxSkipped() == 0 ? strict(mapper, sink) : lenient(mapper, sink, code.hasNumbers()));
-        reader.warning().ifPresent(warning -> warnings.putIfAbsent(split.file(), warning));
+        reader.read(split, spec.maxSkipped() == 0 ? strict(mapper, sink) : lenient(mapper, sink, code.hasNumbers()))
+            .ifPresent(warning -> warnings.putIfAbsent(split.file(), warning));
         mapper.close(sink);
         sink.settle();
     }
@@ -100,7 +117,7 @@ public final class Mapping {
                     map(mapper, record, staged);
                 } catch (final Ending e) {
                     // Only what the mapper threw has a cause: that the task is told to stop is no fault of the record.
-                    if (!(e.end().getCause() instanceof Exception) || skipped.size() == spec.maxSkipped()) {
+                    if (!(e.end().getCause() instanceof Exception) || !maySkip()) {
                         throw e;
                     }
                     staged.forget();
@@ -117,6 +134,10 @@ public final class Mapping {
         };
     }
 
+    private boolean maySkip() {
+        return skipped.size() - skippedBefore < spec.maxSkipped();
+    }
+
     private void begin() {
         recordsIn++;
         scope.step();
@@ -124,8 +145,8 @@ public final class Mapping {
 
     /** What may be skipped is not worth a second look into the file. */
     private String place(InputRecord record) {
-        return spec.format() == InputFormat.WHOLE_FILES || skipped.size() < spec.maxSkipped() ? ""
-            : "In the record at " + LineNumber.describe(record.file(), record.position(), spec) + ":\n";
+        return spec.format() == InputFormat.WHOLE_FILES || maySkip() ? ""
+            : "In the record at " + LineNumber.describe(files, record.file(), record.position(), spec) + ":\n";
     }
 
     private void map(ByteMapper mapper, InputRecord record, ByteOutput output) {

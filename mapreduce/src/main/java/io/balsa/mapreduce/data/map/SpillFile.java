@@ -10,10 +10,12 @@ import java.util.List;
 
 import io.balsa.mapreduce.data.segment.PairSink;
 import io.balsa.mapreduce.data.segment.Segment;
+import io.balsa.mapreduce.data.segment.SegmentIndex;
 import io.balsa.mapreduce.data.segment.SegmentWriter;
+import io.balsa.mapreduce.task.Run;
 
 /**
- * What did not fit into a map task's memory: one file with a segment for each partition.
+ * One file with a segment for each partition: what did not fit into a map task's memory, or its whole output.
  *
  * @param segments in the order of partitions
  */
@@ -60,6 +62,16 @@ record SpillFile(Path path, List<Segment> segments) {
             endPartition();
             partition = -1;
             return new SpillFile(path, List.of(segments));
+        }
+
+        /** Ends the file with an index instead, as the output of a map. A map without pairs leaves no file. */
+        Run finishIndexed(int attempt) throws IOException {
+            final SpillFile written = finish();
+            if (position == 0) {
+                written.delete();
+                return new Run(attempt, 0, 0);
+            }
+            return new Run(attempt, position, SegmentIndex.append(file, written.segments));
         }
 
         @Override

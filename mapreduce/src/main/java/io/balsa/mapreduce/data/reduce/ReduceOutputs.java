@@ -73,7 +73,8 @@ public final class ReduceOutputs implements AutoCloseable {
         return lost;
     }
 
-    void throwIfLost() {
+    /** Throws again why lines were lost, if any were. */
+    public void throwIfLost() {
         if (lost != null) {
             throw lost;
         }

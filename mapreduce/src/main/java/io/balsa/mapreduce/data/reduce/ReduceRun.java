@@ -17,6 +17,7 @@ import io.balsa.mapreduce.data.segment.DamagedRunException;
 import io.balsa.mapreduce.data.segment.FanIn;
 import io.balsa.mapreduce.data.segment.PairCursor;
 import io.balsa.mapreduce.data.segment.Segment;
+import io.balsa.mapreduce.data.segment.SegmentIndex;
 import io.balsa.mapreduce.data.segment.SegmentMerge;
 import io.balsa.mapreduce.data.segment.SegmentWriter;
 import io.balsa.mapreduce.task.JobFiles;
@@ -74,15 +75,27 @@ public final class ReduceRun {
         }
     }
 
-    private List<Input> inputs() {
+    private List<Input> inputs() throws IOException, LostMapOutput {
         final List<Input> inputs = new ArrayList<>();
         for (int map = 0; map < task.runs().size(); map++) {
-            final Run run = task.runs().get(map);
-            if (run.bytes() > 0) {
-                inputs.add(new Input(map, task.run(map), new Segment(0, run.bytes(), run.crc())));
+            scope.step();
+            final Segment segment = segment(map);
+            if (segment.bytes() > 0) {
+                inputs.add(new Input(map, task.run(map), segment));
             }
         }
         return inputs;
+    }
+
+    private Segment segment(int map) throws IOException, LostMapOutput {
+        final Run run = task.runs().get(map);
+        try {
+            return task.indexed() && run.bytes() > 0
+                ? SegmentIndex.find(task.run(map), run.bytes(), run.crc(), task.reduce())
+                : new Segment(0, run.bytes(), run.crc());
+        } catch (final DamagedRunException e) {
+            throw new LostMapOutput(map, "run " + e.getMessage(), e);
+        }
     }
 
     /** Brings the number of files down to what can be merged at once: neighbours first, so that their order stays. */

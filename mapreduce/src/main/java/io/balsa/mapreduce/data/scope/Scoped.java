@@ -18,6 +18,11 @@ public abstract class Scoped implements TaskContext {
     }
 
     @Override
+    public final boolean isLab() {
+        return context.isLab();
+    }
+
+    @Override
     public final void count(String name, long amount) {
         context.count(name, amount);
     }

@@ -66,6 +66,11 @@ public final class TaskScope implements TaskContext {
     }
 
     @Override
+    public boolean isLab() {
+        return spec.lab();
+    }
+
+    @Override
     public void count(String counter, long amount) {
         counts.computeIfAbsent(counter, added -> new long[1])[0] += amount;
     }

@@ -93,7 +93,7 @@ final class SegmentReader implements PairCursor {
         }
         if (block.length < length) {
             // Some bytes more, so that prefixes of the last keys are read in one piece.
-            block = new byte[Math.max(length, Segment.BLOCK) + KeyBytes.PREFIX];
+            block = new byte[Math.max(length, (int) Math.min(Segment.BLOCK, segment.bytes())) + KeyBytes.PREFIX];
         }
         fill(block, length);
         blockCrc.reset();

@@ -18,10 +18,14 @@ final class Records {
     }
 
     static Records of(JobSpec spec) throws Exception {
+        return of(spec, Splits.of(spec, Path.of(spec.workDir()), InputFiles.LOCAL), InputFiles.LOCAL);
+    }
+
+    static Records of(JobSpec spec, List<Split> splits, InputFiles files) throws Exception {
         final Records records = new Records();
-        for (final Split split : Splits.of(spec, Path.of(spec.workDir()))) {
-            final SplitReader reader = new SplitReader(split, spec, TaskControl.ALONE);
-            reader.read(new RecordConsumer() {
+        final SplitReader reader = new SplitReader(files, spec, TaskControl.ALONE);
+        for (final Split split : splits) {
+            reader.read(split, new RecordConsumer() {
                 @Override
                 public void accept(InputRecord record) {
                     records.texts.add(record.position() + ":" + record.text());
@@ -31,8 +35,7 @@ final class Records {
                 public void buffersChange() {
                     // Records were copied.
                 }
-            });
-            reader.warning().ifPresent(records.warnings::add);
+            }).ifPresent(records.warnings::add);
         }
         return records;
     }

@@ -26,6 +26,7 @@ import io.balsa.mapreduce.Reducer;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.samples.Samples;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ final class SpillTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wc", "sort"})
+    @Tag("slow")
     void aTaskWithTenTimesItsMemoryFinishes(String name) throws Exception {
         MapReduce.runSequentially(small(Samples.named(name).orElseThrow().define(Map.of()), name + "-expected"));
         final AtomicLong spills = new AtomicLong();
@@ -113,6 +115,7 @@ final class SpillTest {
     }
 
     @Test
+    @Tag("slow")
     void aCombinerThatKeepsTheFirstOfEqualsKeepsTheFirst() throws Exception {
         MapReduce.runSequentially(small(Job.named("longest").mapper(ByLetter.class).reducer(Longest.class), "l0"));
         MapReduce.run(small(Job.named("longest").mapper(ByLetter.class).reducer(Longest.class), "l1"));

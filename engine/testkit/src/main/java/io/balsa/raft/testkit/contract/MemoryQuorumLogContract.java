@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,7 +48,7 @@ public abstract class MemoryQuorumLogContract {
     }
 
     private void appendConfiguration(long term) {
-        final byte[] members = new Membership(Membership.NEWEST_LEVEL, List.of()).encode();
+        final byte[] members = new Membership(Levels.MEMBERS, List.of()).encode();
         log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(members), 0, members.length);
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
@@ -437,7 +438,7 @@ public abstract class RaftLogContract {
 
     /** Appends an entry that names the members of the group. */
     protected final long appendConfiguration(long term, int... voters) {
-        final byte[] bytes = new Membership(Membership.NEWEST_LEVEL, Arrays.stream(voters)
+        final byte[] bytes = new Membership(Levels.MEMBERS, Arrays.stream(voters)
             .mapToObj(id -> new Membership.Member(id, true, false, false, 1_000 + id, "host-" + id + ":9000")).toList())
             .encode();
         return log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(bytes), 0, bytes.length);

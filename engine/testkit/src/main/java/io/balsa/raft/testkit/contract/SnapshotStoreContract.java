@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore;
@@ -143,7 +144,7 @@ public abstract class SnapshotStoreContract {
 
     @Test
     void theLargestConfigurationFits() throws Exception {
-        final Membership.Entry members = new Membership.Entry(Long.MAX_VALUE, new Membership(255,
+        final Membership.Entry members = new Membership.Entry(Long.MAX_VALUE, new Membership(Levels.newest(),
             IntStream.rangeClosed(1, Membership.MOST_MEMBERS).mapToObj(id -> new Membership.Member(id, true, true, true,
                 Long.MIN_VALUE + id, "a".repeat(255))).toList()));
         final Snapshot sent = other.save(10, 3, 77, members, view(SMALL));
@@ -190,7 +191,7 @@ public abstract class SnapshotStoreContract {
     }
 
     private static Membership members(int... ids) {
-        return new Membership(Membership.NEWEST_LEVEL, Arrays.stream(ids)
+        return new Membership(Levels.MEMBERS, Arrays.stream(ids)
             .mapToObj(id -> new Membership.Member(id, true, id > 1, id > 2, 1_000 + id, "host-" + id + ":9000"))
             .toList());
     }

@@ -1,6 +1,8 @@
 package io.balsa.raft.testkit.mutants;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
@@ -65,6 +67,17 @@ public final class MutationGate {
 
     Stream<DynamicTest> everyOtherIsKilled() {
         return tests(mutant -> !mutant.classic());
+    }
+
+    /** Checks that all quoted lines and named tests are there. It compiles nothing and runs no test. */
+    public void checkReferences() {
+        assertFalse(mutants.isEmpty(), "no mutant is described");
+        assertAll("mutants that are out of date", mutants.stream().map(mutant -> () -> {
+            changedSources(mutant);
+            for (final Mutant.Killer killer : mutant.killers()) {
+                tests.describe(killer, MutationGate.class.getClassLoader());
+            }
+        }));
     }
 
     private Stream<DynamicTest> tests(Predicate<Mutant> chosen) {

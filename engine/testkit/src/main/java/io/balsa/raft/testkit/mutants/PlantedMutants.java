@@ -7,13 +7,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /**
  * Plants the known pitfalls that {@code src/test/resources/mutants} describes, one by one, and runs the tests that must
- * report them. Extend it in a module's base package. The classic ones run in every build, all others with
- * {@code -Pmutants}.
+ * report them. Extend it in a module's base package. The classic ones run by default, all others with
+ * {@code -Pmutants}; every build checks what all of them quote.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class PlantedMutants {
@@ -21,6 +22,12 @@ public abstract class PlantedMutants {
 
     protected PlantedMutants() throws IOException {
         gate = new MutationGate(getClass().getPackageName());
+    }
+
+    @Test
+    @DisplayName("the lines that the mutants quote and the tests that they name exist")
+    void everyQuoteIsCurrent() {
+        gate.checkReferences();
     }
 
     @TestFactory

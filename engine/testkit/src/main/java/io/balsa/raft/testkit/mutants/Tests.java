@@ -92,7 +92,7 @@ final class Tests {
     }
 
     private Class<?> testClass(Mutant.Killer killer, ClassLoader classes) throws ClassNotFoundException {
-        return Class.forName(basePackage + '.' + killer.className(), true, classes);
+        return Class.forName(basePackage + '.' + killer.className(), false, classes);
     }
 
     private Heard execute(Mutant.Killer killer, ClassLoader classes) throws ClassNotFoundException {

@@ -1,0 +1,71 @@
+package io.balsa.benchmarks.rig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes the nodes of every system take snapshots at the same pace during an open loop. The request is a file, which
+ * reaches nodes in this process and in others alike.
+ */
+final class SnapshotRequests {
+    private static final long LOOK_MS = 200;
+
+    private SnapshotRequests() {
+    }
+
+    /** Begins a snapshot of one node. */
+    interface Node {
+        void snapshot() throws Exception;
+    }
+
+    /** Asks each node for a snapshot every {@code ns}, until the request is withdrawn. */
+    static void make(Setting setting, long ns) throws IOException {
+        Files.move(Files.writeString(setting.memory().resolve("request"), String.valueOf(ns)), file(setting),
+            StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    static void withdraw(Setting setting) throws IOException {
+        Files.deleteIfExists(file(setting));
+    }
+
+    private static Path file(Setting setting) {
+        return setting.memory().resolve("snapshot-every-ns");
+    }
+
+    /** Follows the requests for node {@code id} as long as this process lives. */
+    static void follow(int id, Setting setting, Node node) {
+        Thread.ofPlatform().daemon().name("snapshot-requests").start(() -> {
+            try {
+                while (true) {
+                    TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+                    if (Files.exists(file(setting))) {
+                        serve(id, file(setting), node);
+                    }
+                }
+            } catch (Exception e) {
+                System.err.println("rig: node " + id + " takes no more snapshots: " + e);
+            }
+        });
+    }
+
+    /**
+     * Takes two snapshots at once, while the load settles: they warm the code and drop the log of the closed loops,
+     * which SOFAJRaft keeps until the second. Then the nodes take turns.
+     */
+    private static void serve(int id, Path request, Node node) throws Exception {
+        final long everyNs = Long.parseLong(Files.readString(request));
+        node.snapshot();
+        TimeUnit.NANOSECONDS.sleep(everyNs / 20);
+        node.snapshot();
+        for (long dueNs = System.nanoTime() + everyNs * (id + 1) / Subject.NODES; Files.exists(request);) {
+            if (System.nanoTime() - dueNs >= 0) {
+                node.snapshot();
+                dueNs += everyNs;
+            }
+            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+        }
+    }
+}

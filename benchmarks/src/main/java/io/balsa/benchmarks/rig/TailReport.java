@@ -1,0 +1,121 @@
+package io.balsa.benchmarks.rig;
+
+import java.io.PrintStream;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+import io.balsa.benchmarks.rig.Incident.Cause;
+import io.balsa.benchmarks.rig.Results.Topic;
+
+/** Reports the open loops of one topic at one rate: percentiles, what happened meanwhile, and the longest stalls. */
+record TailReport(Plan plan, Results results, Topic topic, int rate) {
+    private static final List<Double> SHOWN = List.of(50.0, 90.0, 99.0, 99.9, 99.99);
+    private static final List<Double> SHOWN_NET = List.of(99.0, 99.9, 99.99);
+    private static final int STALLS_SHOWN = 3;
+
+    /** Returns a report for each rate that was measured. */
+    static List<TailReport> all(Plan plan, Results results, Topic topic) {
+        return plan.rates().stream().map(rate -> new TailReport(plan, results, topic, rate))
+            .filter(report -> !report.systems().isEmpty()).toList();
+    }
+
+    /** Returns the systems that were measured; the floors stand beside those of every layout. */
+    private List<Contender> systems() {
+        final List<Contender> measured =
+            plan.systems().stream().filter(system -> values(system, Tails.name(50, false)).length > 0).toList();
+        return topic.layout() != Layout.JVM && measured.stream().allMatch(Contender::isFloor) ? List.of() : measured;
+    }
+
+    void print(PrintStream out) {
+        out.printf(Locale.ROOT, "%n%s, ms from when each was due; net: less the machine's pauses%n%n", title());
+        out.println("| system | p50 | p90 | p99 | p99.9 | p99.99 | longest | net: p99 | p99.9 | p99.99 | never sent |");
+        out.println("|---".repeat(11) + '|');
+        for (Contender system : systems()) {
+            out.printf(Locale.ROOT, "| %s | %s | %s | %s | %,.0f |%n", system.label(),
+                percentiles(system, SHOWN, false), milliseconds(system, "maxus"), percentiles(system, SHOWN_NET, true),
+                median(system, "unsent"));
+        }
+        printIncidents(out);
+        printStalls(out);
+    }
+
+    private void printIncidents(PrintStream out) {
+        out.printf("%nmeanwhile, on all nodes together: ms in all (the longest), and in the last three columns how "
+            + "often (ms of the longest latency around them)%n%n");
+        out.printf("| system | %s |%n|---%s|%n",
+            Arrays.stream(Cause.values()).map(Cause::words).collect(Collectors.joining(" | ")),
+            "|---".repeat(Cause.values().length));
+        for (Contender system : systems()) {
+            out.printf("| %s | %s |%n", system.label(),
+                Arrays.stream(Cause.values()).map(cause -> sum(system, cause)).collect(Collectors.joining(" | ")));
+        }
+        if (systems().stream().anyMatch(system -> median(system, "privileged") < 1)) {
+            out.printf("%nThe hiccup meters were refused real-time priority (taskset, chrt), so the machine's pauses "
+                + "include their waits for the measured threads. Run as root to separate them.%n");
+        }
+    }
+
+    private String sum(Contender system, Cause cause) {
+        final double amount = median(system, Tails.name(cause, cause.lasts() ? "Ms" : "Count"));
+        return amount == 0 ? "0"
+            : String.format(Locale.ROOT, "%,.0f (%,.0f)", amount, median(system, Tails.name(cause, "LongestMs")));
+    }
+
+    private void printStalls(PrintStream out) {
+        out.printf("%nthe longest stalls%n%n| system | ms | at second | coincided with |%n|---|---|---|---|%n");
+        for (Contender system : systems()) {
+            final Topic stalls = topicOf(system, Cell.Kind.STALL);
+            results.cells().stream()
+                .filter(cell -> stalls.covers(cell) && cell.is("system", system) && cell.is("load", rate))
+                .sorted(Comparator.comparingDouble(cell -> -cell.number("ms"))).limit(STALLS_SHOWN)
+                .forEach(cell -> out.printf(Locale.ROOT, "| %s | %,.1f | %.1f | %s |%n", system.label(),
+                    cell.number("ms"), cell.number("atSecond"), cell.values().get("coincided")));
+        }
+    }
+
+    /** Returns the percentile plot, as SVG. */
+    String chart() {
+        return Chart.beside(title(), List.of(plot("milliseconds from when a command was due", false),
+            plot("the same, less the machine's pauses", true)));
+    }
+
+    private Chart plot(String yTitle, boolean net) {
+        final Chart chart = Chart.ofPercentiles(yTitle);
+        for (Contender system : systems()) {
+            for (double at : Tails.PERCENTILES) {
+                chart.percentile(system.label(), at, Math.max(1, median(system, Tails.name(at, net))) / 1e3);
+            }
+        }
+        return chart;
+    }
+
+    private String title() {
+        return String.format(Locale.ROOT, "%,d a second for %.0f s: %s", rate, median(systems().getFirst(), "seconds"),
+            new Topic(topic.layout(), topic.forced(), Cell.Kind.WRITE, topic.bytes()).title());
+    }
+
+    private String percentiles(Contender system, List<Double> percentiles, boolean net) {
+        return percentiles.stream().map(at -> milliseconds(system, Tails.name(at, net)))
+            .collect(Collectors.joining(" | "));
+    }
+
+    private String milliseconds(Contender system, String name) {
+        final double ms = median(system, name) / 1e3;
+        return String.format(Locale.ROOT, ms < 10 ? "%.2f" : ms < 100 ? "%.1f" : "%,.0f", ms);
+    }
+
+    private double median(Contender system, String name) {
+        return Results.median(values(system, name));
+    }
+
+    private double[] values(Contender system, String name) {
+        return results.values(topicOf(system, Cell.Kind.RATE), system, rate, name);
+    }
+
+    private Topic topicOf(Contender system, Cell.Kind kind) {
+        return new Topic(system.isFloor() ? Layout.JVM : topic.layout(), topic.forced(), kind, topic.bytes());
+    }
+}

@@ -1,0 +1,172 @@
+package io.balsa.cli;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.balsa.node.GroupMembers;
+import io.balsa.node.GroupMembers.Role;
+
+/**
+ * Asks a group to take a new node, and reports how that ends. It asks only until a committed membership lists the
+ * node, in this run or a former one. From then on it watches, so that a newcomer that the operator cancels or removes
+ * stays out.
+ */
+public final class Admission {
+    /** How long one request may take: the newcomer receives the whole state meanwhile. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration LOOK = Duration.ofMillis(250);
+
+    private final Applicant applicant;
+    private final Supplier<GroupMembers> members;
+    private final Consumer<String> messages;
+    private final AdmissionMark mark;
+    private String said = "";
+    private boolean isOver;
+
+    /**
+     * Describes the new node.
+     *
+     * @param kind     what messages call it, such as "node"
+     * @param learns   whether it wants no vote
+     * @param hasLog   whether an earlier run has received members, so that the group must have listed it
+     * @param hasEnded whether it has ended, so that asking is pointless
+     */
+    public record Applicant(String kind, int id, boolean learns, Path dir, boolean hasLog, BooleanSupplier hasEnded) {
+    }
+
+    /** Says that the group has refused a request, and changed nothing. */
+    public static final class Refusal extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        /** Takes the group's refusal, whose message is the reason. */
+        public Refusal(RuntimeException refused) {
+            super(refused.getMessage(), refused);
+        }
+
+        /** Leaders of all versions word it so when another change is under way, or too few voters answer. */
+        private boolean mayPass() {
+            final String reason = String.valueOf(getMessage());
+            return reason.contains("another change is under way") || reason.contains("no majority");
+        }
+    }
+
+    /** Takes as {@code members} a call that asks the leader for them. */
+    public Admission(Applicant applicant, Supplier<GroupMembers> members, Consumer<String> messages) {
+        this.applicant = applicant;
+        this.members = members;
+        this.messages = messages;
+        mark = new AdmissionMark(applicant.dir(), applicant.learns());
+        if (!mark.exists() && applicant.hasLog() && applicant.learns()) {
+            noteListed(0); // a learner that joined under a version without the mark
+        }
+        mark.begin().ifPresent(this::say);
+    }
+
+    /**
+     * Begins on threads of its own.
+     *
+     * @param request asks once, and returns the members when the node is one; throws a {@link Refusal}, or anything
+     *                else where the answer is missing
+     */
+    public void begin(Supplier<GroupMembers> request) {
+        final Thread asking = Thread.ofVirtual().name("admission").unstarted(() -> {
+            while (isOpen() && ask(request)) {
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        });
+        asking.start();
+        Thread.ofVirtual().name("admission-watch").start(() -> {
+            while (isOpen() && look()) {
+                if (mark.isSet()) {
+                    asking.interrupt(); // a request repeats itself, and would undo a cancellation
+                }
+                LockSupport.parkNanos((mark.isSet() ? PAUSE : LOOK).toNanos());
+            }
+            asking.interrupt();
+        });
+    }
+
+    /** Asks unless the group has listed the node. Returns whether another request is worth it. */
+    boolean ask(Supplier<GroupMembers> request) {
+        if (mark.isSet()) {
+            return false;
+        }
+        try {
+            noteListed(request.get().membersIndex());
+            end("is a member of the cluster now");
+        } catch (RuntimeException e) {
+            if (!(e instanceof Refusal refusal) || refusal.mayPass()) {
+                return !mark.isSet() && say("is no member yet, and asks again: " + e.getMessage());
+            }
+            if (String.valueOf(e.getMessage()).contains("cancelled this change")) {
+                noteListed(0);
+                endAsOut();
+            } else {
+                end("is refused, and asks again only at its next start: " + e.getMessage());
+            }
+        }
+        return false;
+    }
+
+    /** Looks at the members once. Returns whether the outcome is still open. */
+    boolean look() {
+        final boolean wasListed = mark.isSet(); // read first: an answer may be older than the mark
+        final GroupMembers group;
+        try {
+            group = members.get();
+        } catch (RuntimeException silent) {
+            return true; // the request reports that, and a listed node needs no answer
+        }
+        if (group.uncommitted()) {
+            return isOpen(); // the next leader may lack it
+        }
+        final Optional<Role> role = group.find(applicant.id()).map(GroupMembers.Member::role)
+            .filter(its -> applicant.learns() || its != Role.LEARNER);
+        if (role.isPresent()) {
+            noteListed(group.membersIndex());
+            if (role.get() == Role.LEARNER || (role.get() == Role.VOTER && !group.changing())) {
+                end("is a member of the cluster now");
+            }
+        } else if (wasListed && mark.isBefore(group.membersIndex())) { // a deposed leader shows an older one
+            if (group.find(applicant.id()).isPresent()) {
+                end("is a learner; 'member add' gives it a vote");
+            } else {
+                endAsOut();
+            }
+        }
+        return isOpen();
+    }
+
+    private void noteListed(long membersIndex) {
+        mark.set(membersIndex).ifPresent(this::say);
+    }
+
+    private void endAsOut() {
+        end("was cancelled or removed, and stays out: stop it. To let it in after all, run 'member add', or start it "
+            + "on an empty directory");
+    }
+
+    private synchronized boolean isOpen() {
+        return !isOver && !applicant.hasEnded().getAsBoolean();
+    }
+
+    private synchronized void end(String words) {
+        say(words);
+        isOver = true;
+    }
+
+    /** Says each thing once, and nothing after the end. Returns whether the outcome is still open. */
+    private synchronized boolean say(String words) {
+        if (!isOver && !said.equals(words)) {
+            said = words;
+            messages.accept(applicant.kind() + " " + applicant.id() + " " + words);
+        }
+        return !isOver;
+    }
+}

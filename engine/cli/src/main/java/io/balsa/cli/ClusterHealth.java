@@ -1,0 +1,120 @@
+package io.balsa.cli;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.balsa.cli.group.NodeStatus;
+import io.balsa.node.GroupMembers;
+
+/**
+ * Judges a cluster by its progress between two readings. A member is well when it has applied, by the later one, all
+ * that the leader's log held at the earlier one, and nothing keeps it from serving clients.
+ *
+ * @param leader  the id of the one that leads; empty where none is known
+ * @param members all of them, learners included; empty without a leader
+ * @param faults  one for each member that is not well
+ */
+record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members, List<Fault> faults) {
+    /**
+     * Says why a member is not well.
+     *
+     * @param mayPass whether a reading a moment later may find it well, as under load
+     */
+    record Fault(int node, String why, boolean mayPass) {
+    }
+
+    /** Judges the answers of the nodes that could be asked. Both readings may be the same. */
+    static ClusterHealth of(List<NodeStatus> earlier, List<NodeStatus> answers) {
+        final Optional<NodeStatus> leading = leaderOf(answers);
+        if (leading.isEmpty()) {
+            return new ClusterHealth(Optional.empty(), List.of(), List.of());
+        }
+        final NodeStatus leader = leading.get();
+        // A new leader may have dropped the end of its predecessor's log.
+        final long due = Math.min(leader.lastIndex(), leaderOf(earlier).orElse(leader).lastIndex());
+        final List<NodeStatus> ours = answers.stream()
+            .filter(node -> Objects.equals(node.clusterId(), leader.clusterId()) && !node.removed()).toList();
+        final List<GroupMembers.Member> members = membersOf(leader);
+        final List<Fault> faults = new ArrayList<>();
+        for (final GroupMembers.Member member : members) {
+            final Optional<NodeStatus> own = ours.stream().filter(node -> node.id() == member.id()).findFirst();
+            absence(member, own, leader)
+                .or(() -> hindrance(member.id(), ours))
+                .or(() -> lag(member.id(), own, leader, due))
+                .ifPresent(faults::add);
+        }
+        return new ClusterHealth(Optional.of(leader.id()), members, faults);
+    }
+
+    private static Optional<NodeStatus> leaderOf(List<NodeStatus> answers) {
+        return answers.stream().filter(node -> node.leads() && node.failure() == null)
+            .max(Comparator.comparingLong(NodeStatus::term));
+    }
+
+    /** A node of an older program names only its peers, which all vote. */
+    private static List<GroupMembers.Member> membersOf(NodeStatus node) {
+        return !node.members().isEmpty() ? node.members()
+            : Stream.concat(Stream.of(node.id()), node.peers().stream().map(NodeStatus.Peer::id))
+                .map(id -> new GroupMembers.Member(id, GroupMembers.Role.VOTER, "", "")).toList();
+    }
+
+    private static Optional<Fault> absence(GroupMembers.Member member, Optional<NodeStatus> own, NodeStatus leader) {
+        final int id = member.id();
+        if (own.map(NodeStatus::failure).isPresent()) {
+            return Optional.of(new Fault(id, "has stopped: " + own.get().failure(), false));
+        }
+        if (id != leader.id() && leader.peers().stream().noneMatch(peer -> peer.id() == id && peer.connected())) {
+            return Optional.of(new Fault(id, "is not heard by the leader", false));
+        }
+        final boolean lacksVote = member.role() == GroupMembers.Role.JOINING
+            || (member.role().votes() && !own.map(NodeStatus::voter).orElse(true));
+        return lacksVote ? Optional.of(new Fault(id, "does not vote yet", false)) : Optional.empty();
+    }
+
+    private static Optional<Fault> hindrance(int id, List<NodeStatus> answers) {
+        return answers.stream().flatMap(node -> node.hindrances().stream()).filter(known -> known.node() == id)
+            .findFirst().map(known -> new Fault(id, known.why(), true));
+    }
+
+    private static Optional<Fault> lag(int id, Optional<NodeStatus> own, NodeStatus leader, long due) {
+        if (id == leader.id() && leader.commitIndex() < due) {
+            return Optional.of(new Fault(id, "cannot commit entry " + (leader.commitIndex() + 1), true));
+        }
+        return leader.peers().stream().filter(peer -> peer.id() == id && peer.matchIndex() < due).findFirst()
+            .map(peer -> "is behind, at entry " + peer.matchIndex() + " of " + leader.lastIndex())
+            .or(() -> own.filter(node -> node.appliedIndex() < Math.min(due, leader.commitIndex()))
+                .map(node -> "has applied only " + node.appliedIndex() + " of " + leader.commitIndex() + " entries"))
+            .or(() -> own.filter(node -> node.leader() != leader.id()).map(node -> "does not follow the leader"))
+            .map(why -> new Fault(id, why, true));
+    }
+
+    /** Tells whether another reading is worth waiting for. */
+    boolean mayImprove() {
+        return faults.stream().anyMatch(Fault::mayPass);
+    }
+
+    /** Tells whether the leader is well, and with it all members or, without {@code all}, a majority of the voters. */
+    boolean isGood(boolean all) {
+        final List<Integer> voters =
+            members.stream().filter(member -> member.role().votes()).map(GroupMembers.Member::id).toList();
+        return leader.filter(this::isWell).isPresent()
+            && (all ? faults.isEmpty() : voters.stream().filter(this::isWell).count() > voters.size() / 2);
+    }
+
+    private boolean isWell(int id) {
+        return faults.stream().noneMatch(fault -> fault.node == id);
+    }
+
+    /** Returns one line with what it found, and all that is amiss. */
+    String line(boolean all) {
+        return (isGood(all) ? "ok" : "not ok")
+            + leader.map(id -> ": node " + id + " leads, " + (members.size() - faults.size()) + " of " + members.size()
+                + " members are well").orElse("; no leader is known")
+            + faults.stream().map(fault -> "; node " + fault.node + " " + fault.why).collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,116 @@
+package io.balsa.cli;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.balsa.aeron.SealStatus;
+import io.balsa.cli.group.DirectoryNotices;
+import io.balsa.cli.group.Json;
+import io.balsa.cli.group.NodeStatus;
+import io.balsa.cli.group.StatusAnswer;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Storage;
+
+/** Lays out the statuses of all nodes for people: one row a node, the peers' progress beside the one that leads. */
+public final class StatusTable {
+    private static final List<String> HEADINGS =
+        List.of("node", "role", "term", "leader", "first", "last", "durable", "commit", "applied", "snapshot", "taken",
+            "installed", "voter", "peers");
+    private static final String UNKNOWN = "-";
+
+    private StatusTable() {
+    }
+
+    /** Returns the table, and below it the members, the keys and what is amiss. */
+    public static List<String> lines(List<StatusAnswer> answers) {
+        final List<String> lines =
+            aligned(Stream.concat(Stream.of(HEADINGS), answers.stream().map(StatusTable::row)).toList());
+        final List<NodeStatus> nodes = StatusAnswer.statuses(answers);
+        nodes.stream().filter(node -> node.level() > 0).max(Comparator.comparingLong(NodeStatus::membersIndex))
+            .map(StatusTable::members).ifPresent(lines::add);
+        nodes.stream().filter(node -> !node.seal().equals(SealStatus.NONE))
+            .forEach(node -> lines.add("node " + node.id() + ": " + node.seal().describe()));
+        nodes.forEach(node -> addTroubles(node, lines));
+        return lines;
+    }
+
+    private static List<String> row(StatusAnswer answer) {
+        if (answer instanceof StatusAnswer.Unreachable(String reason)) {
+            final List<String> row = new ArrayList<>(Collections.nCopies(HEADINGS.size(), UNKNOWN));
+            row.set(1, "unreachable");
+            row.set(row.size() - 1, reason);
+            return row;
+        }
+        final NodeStatus node = answer.status().orElseThrow();
+        return Stream.<Object>of(node.id(), Json.name(node.role()), node.term(),
+            node.leader() < 0 ? UNKNOWN : node.leader(), node.firstIndex(), node.lastIndex(), node.durableIndex(),
+            node.commitIndex(), node.appliedIndex(), snapshot(node), node.snapshotsTaken(), node.snapshotsInstalled(),
+            voter(node), peers(node)).map(String::valueOf).toList();
+    }
+
+    private static String members(NodeStatus node) {
+        return "members" + (node.level() < Levels.newest() ? " at level " + node.level() : "") + ": "
+            + node.members().stream().map(member -> member.id() + " " + Json.name(member.role()))
+                .collect(Collectors.joining(", "))
+            + (node.changing() ? " (a change is under way)" : "");
+    }
+
+    private static void addTroubles(NodeStatus node, List<String> lines) {
+        final String name = "node " + node.id();
+        Optional.ofNullable(node.snapshotFailure())
+            .ifPresent(failure -> lines.add(name + " could not take a snapshot: " + failure));
+        Optional.ofNullable(node.quorumTrouble()).ifPresent(trouble -> lines.add(name + ": " + trouble));
+        Optional.ofNullable(node.failure()).ifPresent(failure -> lines.add(name + " has stopped: " + failure));
+        if (node.removed()) {
+            lines.add(name + " was removed from the cluster; it may be stopped");
+        } else if (Json.name(Storage.Standing.FOLLOWER).equals(node.standing())) {
+            lines.add(DirectoryNotices.neverVotes(name));
+        }
+    }
+
+    private static List<String> aligned(List<List<String>> rows) {
+        final int[] widths = new int[HEADINGS.size()];
+        for (final List<String> row : rows) {
+            for (int column = 0; column < widths.length; column++) {
+                widths[column] = Math.max(widths[column], row.get(column).length());
+            }
+        }
+        final List<String> lines = new ArrayList<>();
+        for (final List<String> row : rows) {
+            final StringBuilder line = new StringBuilder();
+            for (int column = 0; column < widths.length; column++) {
+                line.append(row.get(column)).repeat(' ', widths[column] - row.get(column).length() + 2);
+            }
+            lines.add(line.toString().stripTrailing());
+        }
+        return lines;
+    }
+
+    /** Returns the newest snapshot's index, and what becomes of the next. */
+    private static String snapshot(NodeStatus node) {
+        final long length = node.snapshotReceiving();
+        return node.snapshotIndex() + (node.snapshotWriting() ? " (writing)"
+            : length > 0 ? " (receiving, " + 100 * node.snapshotReceived() / length + " %)" : "");
+    }
+
+    private static String voter(NodeStatus node) {
+        return node.voter() ? "yes" : switch (node.standing()) {
+            case "rebuilding" -> "no (being rebuilt)";
+            case "vote_lost" -> "no (being rebuilt, votes lost)";
+            case "joining", "learner", "removed" -> "no (" + node.standing() + ")";
+            default -> "no";
+        };
+    }
+
+    /** Returns each peer as {@code id:matchIndex}, with a mark where entries do not flow. Only a leader knows. */
+    private static String peers(NodeStatus node) {
+        return !node.leads() ? UNKNOWN : node.peers().stream().map(peer -> peer.id() + ":" + peer.matchIndex()
+            + (!peer.connected() ? " (not heard)" : !peer.streaming() ? " (probing)" : ""))
+            .collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,17 @@
+package io.balsa.cli.group;
+
+import java.util.OptionalInt;
+
+import io.balsa.node.GroupMembers;
+import io.balsa.raft.Change;
+
+/** Reaches the leader of a running group. Each call returns the members as they are when it ends. */
+public interface Group {
+    GroupMembers list();
+
+    /** Changes the members, and waits until that is complete. */
+    GroupMembers apply(Change change);
+
+    /** Transfers leadership to this member, or else to the one that has most of the log. */
+    GroupMembers handOver(OptionalInt to);
+}

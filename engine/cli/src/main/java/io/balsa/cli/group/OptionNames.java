@@ -1,0 +1,64 @@
+package io.balsa.cli.group;
+
+import java.util.function.UnaryOperator;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Rewrites messages of the engine, which name its API, for operators, who use options. */
+@NullMarked
+public final class OptionNames {
+    private OptionNames() {
+    }
+
+    /** Returns the message with options in the place of the API. */
+    public static String translate(String message) {
+        return message.replace("BalsaNode.rebuild(true)", "--rebuild")
+            .replace("BalsaNode.bootstrap(true)", "--bootstrap")
+            .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
+            .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu");
+    }
+
+    /** Translates all that the present handlers of this logger write. */
+    public static void translateOutputOf(Logger logger) {
+        translateOutputOf(logger, OptionNames::translate);
+    }
+
+    /** As {@link #translateOutputOf(Logger)}, with a program's own translation. */
+    public static void translateOutputOf(Logger logger, UnaryOperator<String> translation) {
+        for (final Handler handler : logger.getHandlers()) {
+            final Formatter original = handler.getFormatter();
+            if (original != null) {
+                handler.setFormatter(new Translating(original, translation));
+            }
+        }
+    }
+
+    private static final class Translating extends Formatter {
+        private final Formatter original;
+        private final UnaryOperator<String> translation;
+
+        Translating(Formatter original, UnaryOperator<String> translation) {
+            this.translation = translation;
+            this.original = original;
+        }
+
+        @Override
+        public String format(LogRecord record) {
+            return translation.apply(original.format(record));
+        }
+
+        @Override
+        public String getHead(Handler handler) {
+            return original.getHead(handler);
+        }
+
+        @Override
+        public String getTail(Handler handler) {
+            return original.getTail(handler);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.balsa.cli.group;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Holds the outcome of asking one node for its status, directly and not through another. */
+public sealed interface StatusAnswer {
+    /** Holds an answer, as the node wrote it: another version has other fields. */
+    record Answered(String json) implements StatusAnswer {
+    }
+
+    /** Holds why a node could not be asked, with its address. */
+    record Unreachable(String reason) implements StatusAnswer {
+    }
+
+    /** Returns the status, if the node answered. */
+    default Optional<NodeStatus> status() {
+        return this instanceof Answered(String json) ? Optional.of(NodeStatus.parse(json)) : Optional.empty();
+    }
+
+    /** Returns the statuses of the nodes that answered. */
+    static List<NodeStatus> statuses(List<StatusAnswer> answers) {
+        return answers.stream().flatMap(answer -> answer.status().stream()).toList();
+    }
+}

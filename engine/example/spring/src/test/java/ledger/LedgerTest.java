@@ -1,0 +1,131 @@
+package ledger;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.TypedNode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Runs three services, and uses them over HTTP. */
+class LedgerTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @TempDir
+    private Path dir;
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<ConfigurableApplicationContext> services = new ArrayList<>();
+    private final List<String> urls = new ArrayList<>();
+    private final List<RaftNode<?>> nodes = new ArrayList<>();
+
+    @AfterEach
+    void closeAll() {
+        services.forEach(ConfigurableApplicationContext::close);
+        http.close();
+    }
+
+    @Test
+    void servesReportsAndShutsDownWithoutAnUnknownOutcome() throws Exception {
+        final int firstPort = FreePorts.neighbours(6);
+        IntStream.range(0, 3).forEach(id -> start(id, firstPort));
+        for (int id = 0; id < 3; id++) {
+            awaitStatus(id, "/actuator/health/readiness", 200);
+        }
+        assertEquals("{\"booked\":true,\"balance\":5}", book(0, 5).body());
+        assertEquals(409, book(1, -6).statusCode());
+        assertEquals("5", get(2, "/accounts/ada").body());
+        assertTrue(get(0, "/actuator/prometheus").body().lines()
+            .anyMatch(line -> line.startsWith("raft_") && line.contains("group=\"ledger\"")));
+
+        final int leader =
+            await().atMost(PATIENCE).until(() -> nodes.getFirst().leadership().leaderId(), id -> id >= 0);
+        final AtomicLong booked = new AtomicLong();
+        final List<CompletableFuture<Void>> clients = IntStream.range(0, 8).mapToObj(
+            i -> CompletableFuture.runAsync(() -> bookUntilGone(leader, booked), Thread.ofPlatform()::start)).toList();
+        await().atMost(PATIENCE).until(() -> booked.get() >= 100);
+        services.get(leader).close();
+        clients.forEach(CompletableFuture::join);
+        final int survivor = (leader + 1) % 3;
+        assertEquals(Long.toString(5 + booked.get()), get(survivor, "/accounts/ada").body());
+
+        final int failed = (leader + 2) % 3;
+        nodes.get(failed).close();
+        awaitStatus(failed, "/actuator/health/liveness", 503);
+        awaitStatus(survivor, "/actuator/health/readiness", 503);
+        assertEquals(200, get(survivor, "/actuator/health/liveness").statusCode(), "a restart would not help");
+    }
+
+    @Test
+    void onlyABookingWithoutEffectInvitesARepetition() {
+        assertEquals(503, statusOf(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER)));
+        assertEquals(413, statusOf(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.TOO_LARGE)));
+        assertEquals(500, statusOf(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT)));
+    }
+
+    private static int statusOf(SubmitOutcome<?> failure) {
+        return AccountsController.statusOf(failure).value();
+    }
+
+    private void start(int id, int firstPort) {
+        final List<String> arguments = new ArrayList<>(List.of("--server.port=0", "--ledger.id=" + id,
+            "--ledger.dir=" + dir.resolve("member" + id), "--ledger.first-start=true"));
+        for (int member = 0; member < 3; member++) {
+            arguments.add("--ledger.members." + member + "=127.0.0.1:" + (firstPort + 2 * member));
+        }
+        final ConfigurableApplicationContext service =
+            SpringApplication.run(Ledger.class, arguments.toArray(String[]::new));
+        services.add(service);
+        urls.add("http://127.0.0.1:" + service.getEnvironment().getProperty("local.server.port"));
+        nodes.add(service.getBean(TypedNode.class).raft());
+    }
+
+    private void bookUntilGone(int id, AtomicLong booked) {
+        try {
+            while (true) {
+                final HttpResponse<String> answer = book(id, 1);
+                assertEquals(200, answer.statusCode(), answer.body());
+                booked.incrementAndGet();
+            }
+        } catch (IOException gone) {
+            // the balance shows that this request had no effect
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void awaitStatus(int id, String path, int status) {
+        await(path + " of " + id).atMost(PATIENCE).until(() -> get(id, path).statusCode() == status);
+    }
+
+    private HttpResponse<String> book(int id, long amount) throws IOException, InterruptedException {
+        return http.send(HttpRequest.newBuilder(URI.create(urls.get(id) + "/bookings"))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString("{\"account\":\"ada\",\"amount\":" + amount + "}")).build(),
+            HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpResponse<String> get(int id, String path) throws IOException, InterruptedException {
+        return http.send(HttpRequest.newBuilder(URI.create(urls.get(id) + path)).build(),
+            HttpResponse.BodyHandlers.ofString());
+    }
+}

@@ -1,0 +1,165 @@
+package io.balsa.node;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.SnapshotCopy;
+import io.balsa.mmap.SnapshotList;
+import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+
+/**
+ * Describes a file that holds a group's whole state, with its sessions and its time; {@link Restore} founds a new group
+ * from it. A backup under its final name is complete, verified and durable, and only its owner may read it.
+ *
+ * @param bytes     the length of the file
+ * @param clusterId the group that it was taken from
+ * @param index     the last log entry whose effect it holds
+ * @param term      that entry's term
+ */
+public record BackupFile(Path file, long bytes, long clusterId, long index, long term) {
+    /** Writes a backup under a name of its own; see {@link #create}. */
+    @FunctionalInterface
+    public interface Source<T> {
+        /** Writes the file with {@link SnapshotCopy#write}, verifies it, and returns what the caller wants to know. */
+        T writeTo(Path unfinished) throws IOException;
+    }
+
+    /**
+     * Takes a backup at any member, which serves meanwhile. It holds all that the group acknowledged before this call.
+     * The state machine must implement {@link StateMachine#freeze}.
+     *
+     * @param member  the description that {@code node} was started from
+     * @param file    must not exist; after a failure it still does not, unless the message says so
+     * @param timeout how long the member may take to catch up and to write its snapshot
+     * @throws RaftException when the group has no leader, the time runs out, or the file cannot be written
+     */
+    public static BackupFile save(RaftNode<?> node, BalsaNode member, Path file, Duration timeout) {
+        final long startNs = System.nanoTime();
+        final RaftStatus status = node.status();
+        if (MmapStorage.identityOf(member.dir())
+            .filter(owner -> owner.clusterId() == status.clusterId() && owner.nodeId() == status.nodeId()).isEmpty()) {
+            throw new IllegalArgumentException("member: node " + status.nodeId() + " does not run on directory "
+                + member.dir() + "; give the description that it was started from");
+        }
+        return create(file, unfinished -> {
+            node.read(() -> true, timeout); // a member that lags, or a deposed leader, would save an older state
+            final long index = takeSnapshot(node, timeout.minusNanos(System.nanoTime() - startNs));
+            return describe(file, copyNewest(member.dir(), index, unfinished));
+        });
+    }
+
+    private static long takeSnapshot(RaftNode<?> node, Duration timeout) {
+        try {
+            return node.takeSnapshot().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw new RaftException("no backup was saved, since "
+                + Objects.requireNonNull(e.getCause()).getMessage(), e);
+        } catch (TimeoutException e) {
+            throw new RaftException("no backup was saved: the snapshot was not written in time; allow more", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RaftException("no backup was saved: the caller was interrupted", e);
+        }
+    }
+
+    /** Copies the newest snapshot of a directory, which must reach {@code index}, and reads the copy back. */
+    static SnapshotCopy copyNewest(Path dir, long index, Path unfinished) throws IOException {
+        final SnapshotCopy original = SnapshotCopy.of(SnapshotList.list(dir).reversed().stream()
+            .filter(item -> item instanceof SnapshotList.Whole whole && whole.index() >= index).findFirst()
+            .orElseThrow(() -> new RaftException("no backup was saved: " + dir + " has no sound snapshot of entry "
+                + index + "; check the disk, and save at another member"))
+            .file());
+        try {
+            transfer(original, OutputStream.nullOutputStream()); // so that a later failure is the copy's
+        } catch (IOException | LogCorruptException e) {
+            throw new LogCorruptException("no backup was saved: the newest snapshot in " + dir + " is damaged or cannot"
+                + " be read; check the disk, and save at another member");
+        }
+        final StateMachine.View state = out -> transfer(original, out);
+        final SnapshotCopy copy = original.membership().isPresent()
+            ? SnapshotCopy.write(unfinished, original.clusterId(), original.membership().get(), original.snapshot(),
+                state)
+            : SnapshotCopy.write(unfinished, original.clusterId(), original.members(), original.snapshot(), state);
+        transfer(copy, OutputStream.nullOutputStream());
+        return copy;
+    }
+
+    private static void transfer(SnapshotCopy copy, OutputStream out) throws IOException {
+        try (InputStream state = copy.open()) {
+            state.transferTo(out);
+        }
+    }
+
+    static BackupFile describe(Path file, SnapshotCopy copy) {
+        return new BackupFile(file, copy.snapshot().length(), copy.clusterId(), copy.snapshot().index(),
+            copy.snapshot().term());
+    }
+
+    /**
+     * Makes a backup whose bytes come from elsewhere, such as over a network. The source writes beside {@code file},
+     * which appears durably when the source has returned, and never replaces another.
+     *
+     * @return what the source returned
+     * @throws RaftException when the file exists or cannot be written; before the source is called, if that shows
+     */
+    public static <T> T create(Path file, Source<T> source) {
+        final String exists = file + " exists; choose another name, or remove it";
+        if (Files.exists(file)) {
+            throw new RaftException(exists);
+        }
+        final Path unfinished = file.resolveSibling(file.getFileName() + "."
+            + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + ".unfinished");
+        try {
+            final T result = source.writeTo(OwnerOnly.createFile(unfinished));
+            SnapshotCopy.of(unfinished).publish(file);
+            return result;
+        } catch (FileAlreadyExistsException e) {
+            throw new RaftException(exists, e);
+        } catch (IOException e) {
+            throw new RaftException(file + " cannot be written: " + e + "; check the disk's space and rights", e);
+        } finally {
+            deleteQuietly(unfinished);
+        }
+    }
+
+    private static void deleteQuietly(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            // it is named as what it is, and no other backup writes to it
+        }
+    }
+
+    /**
+     * Reads a backup to its end, and checks each chunk's checksum and the hash of the whole.
+     *
+     * @throws LogCorruptException when it is damaged, or no backup
+     * @throws RaftException       when it cannot be read
+     */
+    public static BackupFile verify(Path file) {
+        try {
+            final SnapshotCopy copy = SnapshotCopy.of(file);
+            transfer(copy, OutputStream.nullOutputStream());
+            return describe(file, copy);
+        } catch (IOException e) {
+            throw new RaftException(file + " cannot be read: " + e + "; check its path and rights", e);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.balsa.node;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Membership;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Describes a group's members as one node knows them. The components are the fields of {@code member list --json}.
+ *
+ * @param leader       the id of the leader, negative where none is known
+ * @param clusterId    in hexadecimal
+ * @param level        the group's {@linkplain io.balsa.raft.spi.Levels level}
+ * @param membersIndex the entry that set the members; 0 for the founders
+ * @param changing     whether a change of members is under way
+ * @param uncommitted  whether the next leader may still lack that entry; older versions do not say
+ */
+@NullMarked
+public record GroupMembers(int leader, long term, String clusterId, Durability durability, int level,
+                           long membersIndex, boolean changing, List<Member> members, boolean uncommitted) {
+    public GroupMembers {
+        members = List.copyOf(members);
+    }
+
+    /** Describes members whose entry is committed. */
+    public GroupMembers(int leader, long term, String clusterId, Durability durability, int level, long membersIndex,
+                        boolean changing, List<Member> members) {
+        this(leader, term, clusterId, durability, level, membersIndex, changing, members, false);
+    }
+
+    /** Says whether a member votes, before and after a change under way. */
+    public enum Role {
+        VOTER, LEAVING, JOINING, LEARNER;
+
+        /** Whether the group's majority depends on such a member. */
+        public boolean votes() {
+            return this == VOTER || this == LEAVING;
+        }
+    }
+
+    /**
+     * One member.
+     *
+     * @param address where its peers reach it; empty at level 1
+     * @param store   the first digits of its directory's id; empty while that is unknown
+     */
+    public record Member(int id, Role role, String address, String store) {
+    }
+
+    /** Returns the members of this node's log. */
+    public static GroupMembers of(RaftStatus status) {
+        final Membership membership = status.members().membership();
+        final boolean learning = membership.members().stream().anyMatch(Membership.Member::willVote);
+        final boolean joint = membership.members().stream().anyMatch(Membership.Member::voted);
+        final List<Member> members = membership.members().stream().map(member -> new Member(member.id(),
+            role(joint ? member.voted() : member.votes(), learning ? member.willVote() : member.votes()),
+            member.address(), shortened(member.store()))).toList();
+        return new GroupMembers(status.leaderId(), status.term(), Long.toHexString(status.clusterId()),
+            status.durability(), membership.level(), status.members().index(), learning || joint, members,
+            status.members().index() > status.commitIndex());
+    }
+
+    /** Returns this member, if it is one. */
+    public Optional<Member> find(int id) {
+        return members.stream().filter(member -> member.id == id).findFirst();
+    }
+
+    private static Role role(boolean votedBefore, boolean votesAfter) {
+        return votedBefore ? votesAfter ? Role.VOTER : Role.LEAVING : votesAfter ? Role.JOINING : Role.LEARNER;
+    }
+
+    /**
+     * Returns enough of a store id to tell directories apart. The whole id marks the records of the log, so a client
+     * that knew it could store a value that recovery takes for a record.
+     */
+    private static String shortened(long storeId) {
+        return storeId == Membership.ANY_STORE ? "" : HexFormat.of().toHexDigits(storeId).substring(0, 6);
+    }
+}

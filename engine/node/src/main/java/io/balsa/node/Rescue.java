@@ -1,0 +1,163 @@
+package io.balsa.node;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+import io.balsa.mmap.DirectoryCopy;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.SnapshotPace;
+import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.RaftAgent;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
+import org.agrona.DirectBuffer;
+
+/**
+ * Makes a {@link BackupFile} from the directory of a member that has survived the loss of its group's majority, for
+ * {@link Restore} to found a new group from.
+ *
+ * <p><b>Acknowledged commands may be missing</b>, since the lost members may have committed them without the survivor.
+ * The survivor cannot know which of its last entries were committed, so all are applied: a command whose outcome was
+ * unknown may be in the state. Of several survivors, the one with the highest term and then the highest index has most.
+ */
+public final class Rescue {
+    private static final System.Logger LOGGER = GuardedLogger.of(Rescue.class);
+
+    private final Path survivor;
+    private boolean confirmed;
+
+    private Rescue(Path survivor) {
+        this.survivor = Objects.requireNonNull(survivor, "survivor");
+    }
+
+    /** Describes a rescue from the directory of a stopped member, which stays as it is. */
+    public static Rescue of(Path survivor) {
+        return new Rescue(survivor);
+    }
+
+    /**
+     * Confirms that all members of the old group are stopped for good. A majority of them that ran on would acknowledge
+     * commands that the new group never sees.
+     */
+    public Rescue oldMembersAreStopped(boolean stopped) {
+        confirmed = stopped;
+        return this;
+    }
+
+    /**
+     * Applies the survivor's snapshot and whole log to a state machine, and saves the result. It works on a copy of the
+     * directory beside {@code file}, and uses no network.
+     *
+     * @param file    must not exist, and lies outside the survivor's directory
+     * @param machine a new one, as the members were started with; it must implement {@link StateMachine#freeze}
+     * @throws IllegalStateException without {@link #oldMembersAreStopped}
+     * @throws LogCorruptException   when the directory is damaged
+     * @throws RaftException         when the survivor runs or holds nothing, the machine throws, or the disk fails
+     */
+    public BackupFile saveTo(Path file, StateMachine<?> machine) {
+        Objects.requireNonNull(machine, "machine");
+        if (!confirmed) {
+            throw new IllegalStateException("a rescue may lack acknowledged commands, and the old group must never run"
+                + " again: stop all its members for good, then confirm with oldMembersAreStopped(true)");
+        }
+        if (file.toAbsolutePath().normalize().startsWith(survivor.toAbsolutePath().normalize())) {
+            throw new IllegalArgumentException(file + " lies in the survivor's directory; choose a place outside");
+        }
+        MmapStorage.requireJvmFlags();
+        final BackupFile saved = BackupFile.create(file, unfinished -> {
+            final Path copy = OwnerOnly.createDirectory(unfinished.resolveSibling(unfinished.getFileName() + ".log"));
+            try {
+                DirectoryCopy.make(survivor, copy);
+                return BackupFile.describe(file, BackupFile.copyNewest(copy, replay(copy, machine), unfinished));
+            } catch (LogCorruptException e) {
+                throw new LogCorruptException(String.valueOf(e.getMessage()).replaceFirst("; [^;]*$", "")
+                    .replace(copy.toString(), survivor.toString()) + "; rescue another survivor, or restore a backup");
+            } finally {
+                NewDirectories.delete(copy);
+            }
+        });
+        LOGGER.log(System.Logger.Level.WARNING, "rescued " + survivor + " up to entry " + saved.index() + " of term "
+            + saved.term() + ": acknowledged commands that had not reached this member are missing; restore " + file
+            + ", and never start the old members again");
+        return saved;
+    }
+
+    /** Runs the member without peers, on a clock that stands still, and returns the index of its snapshot. */
+    private long replay(Path copy, StateMachine<?> machine) {
+        final MmapConfig sizes = MmapConfig.defaults();
+        try (MmapStorage storage =
+            MmapStorage.open(copy, new MmapConfig(sizes.segmentBytes(), sizes.tailBytes(), SnapshotPace.unpaced()))) {
+            if (storage.isSecondFounding()) {
+                throw new RaftException("directory " + survivor + " was founded a second time and has none of the"
+                    + " group's data; rescue another survivor");
+            }
+            storage.keepCommitted(lastEntryOf(storage.log()));
+            final int id = storage.identity().nodeId();
+            final RaftConfig config = RaftConfig.builder(id, List.of(id)).snapshotEveryBytes(0).build();
+            final RaftAgent<?> agent =
+                new RaftAgent<>(config, storage, new NoPeers(), machine, Runnable::run, new SplittableRandom(0), 0);
+            final long lastIndex = agent.status().commitIndex();
+            if (lastIndex == 0) {
+                throw new RaftException("directory " + survivor + " holds no entries; rescue another survivor");
+            }
+            while (agent.status().appliedIndex() < lastIndex) {
+                agent.doWork(0);
+            }
+            final CompletableFuture<Long> snapshot = agent.takeSnapshot();
+            while (!snapshot.isDone()) {
+                agent.doWork(0);
+            }
+            if (snapshot.state() == Future.State.FAILED) {
+                throw new RaftException("nothing was rescued, since " + snapshot.exceptionNow().getMessage());
+            }
+            return snapshot.resultNow();
+        }
+    }
+
+    private static Storage.Committed lastEntryOf(RaftLog log) {
+        final long[] lastTerm = {log.baseTerm()};
+        log.recoveredTerms((term, firstIndex, lastIndex) -> lastTerm[0] = term);
+        return new Storage.Committed(log.lastIndex(), lastTerm[0]);
+    }
+
+    /** A network in which nobody answers. */
+    private static final class NoPeers implements Transport {
+        private static final int FRAME_BYTES = 64 << 10;
+
+        @Override
+        public int maxFrameLength(int stream) {
+            return FRAME_BYTES;
+        }
+
+        @Override
+        public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
+            return NOT_CONNECTED;
+        }
+
+        @Override
+        public int poll(FrameHandler handler, int limit) {
+            return 0;
+        }
+
+        @Override
+        public int doWork() {
+            return 0;
+        }
+
+        @Override
+        public void close() {
+            // nothing was opened
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.balsa.node;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.SnapshotCopy;
+import io.balsa.mmap.SnapshotPace;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.VoteStore;
+
+/**
+ * Founds a new group from a {@link BackupFile}. Its members are voters that start as if they had installed the backup.
+ *
+ * <pre>{@code
+ * Restore.Group group = Restore.of(file, members).into(Map.of(0, dir));
+ * BalsaNode.of(0, members, dir).clusterId(group.clusterId()).start(new Tally());
+ * }</pre>
+ *
+ * <p>The cluster id follows from the backup, the members and a random number, so members of the old group, of another
+ * backup or of a later restore cannot join by mistake.
+ */
+public final class Restore {
+    /**
+     * A session's id is the index of the entry that opened it. The group that was backed up may have gone on and opened
+     * sessions since, and so may others restored from the same file: their clients must not meet a session of other
+     * clients under their own number here. So each restored group counts on from a number of its own, far above what
+     * the others will come to.
+     */
+    private static final long INDEXES_APART = 1_000_000_000_000L;
+    private static final int PLACES = 1_000;
+    private static final int COPY_BYTES = 64 << 10;
+
+    private final Path file;
+    private final SortedMap<Integer, String> members;
+    private long namedId;
+    private OptionalLong founding = OptionalLong.empty();
+    private Durability durability = Durability.FORCED;
+    private ObjLongConsumer<Integer> progress = (member, bytes) -> {};
+
+    /**
+     * Describes what a restored group begins with.
+     *
+     * @param clusterId of the new group, for {@link BalsaNode#clusterId}
+     * @param index     the last entry that the state covers; the new log begins after it
+     * @param term      that entry's term
+     * @param founding  drawn when its first members were made; see {@link Restore#founding}
+     */
+    public record Group(long clusterId, long index, long term, long founding) {
+    }
+
+    private Restore(Path file, SortedMap<Integer, String> members) {
+        this.file = Objects.requireNonNull(file, "file");
+        this.members = members;
+        namedId = BalsaNode.idOf(members.entrySet().stream()
+            .map(member -> member.getKey() + "=" + BalsaNode.endpoint(member.getKey(), member.getValue()))
+            .collect(Collectors.joining(",")));
+    }
+
+    /**
+     * Describes a restore with the defaults.
+     *
+     * @param members all members of the new group, as for {@link BalsaNode#of}; they may differ from the old ones
+     * @throws IllegalArgumentException when an address cannot be read
+     */
+    public static Restore of(Path file, Map<Integer, String> members) {
+        return new Restore(file, new TreeMap<>(members));
+    }
+
+    /**
+     * Makes further members of a group whose first ones were restored elsewhere, from the same file and with the same
+     * description. <b>Never restore a member of a group that has started</b>: it would vote as one that has promised
+     * nothing, and the group could lose what it acknowledged. Use {@link BalsaNode#rebuild} for it.
+     *
+     * @param number {@link Group#founding()} of the first ones
+     */
+    public Restore founding(long number) {
+        founding = OptionalLong.of(number);
+        return this;
+    }
+
+    /** Sets the durability of the new group; by default {@link Durability#FORCED}, whatever the old one had. */
+    public Restore durability(Durability mode) {
+        durability = Objects.requireNonNull(mode, "mode");
+        return this;
+    }
+
+    /** Derives the new cluster id from this number instead of the members, for a program that names groups itself. */
+    public Restore derivedFrom(long clusterId) {
+        namedId = clusterId;
+        return this;
+    }
+
+    /** Names who is told, often and on the calling thread, which member is being made and how many bytes it has. */
+    public Restore onProgress(ObjLongConsumer<Integer> listener) {
+        progress = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
+    /**
+     * Makes the directories of all members or of some, durably. The backup is verified on the way and stays as it is.
+     *
+     * @param directories by member; they must not exist or be empty. All are made or none, unless this process is
+     *                    killed while it gives them their names
+     * @throws IllegalArgumentException when there is none, one is named twice, or its id is not among the members
+     * @throws LogCorruptException      when the backup is damaged: nothing was made
+     * @throws RaftException            when it cannot be read, or a directory is in use or cannot be written
+     */
+    public Group into(Map<Integer, Path> directories) {
+        if (!members.keySet().containsAll(directories.keySet())) {
+            throw new IllegalArgumentException("member " + directories.keySet() + " is not among " + members.keySet());
+        }
+        if (directories.isEmpty() || directories.values().stream().map(dir -> dir.toAbsolutePath().normalize())
+            .distinct().count() < directories.size()) {
+            throw new IllegalArgumentException("directories: one of its own for each member, not " + directories);
+        }
+        MmapStorage.requireJvmFlags();
+        try {
+            final SnapshotCopy backup = SnapshotCopy.of(file);
+            final Group group = groupOf(backup, founding.orElseGet(() -> new SecureRandom().nextLong()));
+            try (NewDirectories made = NewDirectories.begin(directories.values())) {
+                for (final Map.Entry<Integer, Path> member : directories.entrySet()) {
+                    fill(made.unfinished(member.getValue()), member.getKey(), group, backup);
+                }
+                made.publish();
+            }
+            return group;
+        } catch (IOException e) {
+            throw new RaftException(
+                "the backup cannot be restored: " + e + "; check its path, and the disk's space and rights", e);
+        }
+    }
+
+    /** Must stay as it is: different versions may restore the members of one group. */
+    private Group groupOf(SnapshotCopy backup, long number) {
+        final long clusterId = BalsaNode.idOf(Long.toHexString(namedId) + " from "
+            + Long.toHexString(backup.snapshot().contentHash()) + " by " + Long.toHexString(number));
+        final long index = Math.addExact(backup.snapshot().index(),
+            INDEXES_APART * (1 + Math.floorMod(clusterId, PLACES)));
+        return new Group(clusterId, index, backup.snapshot().term(), number);
+    }
+
+    private void fill(Path dir, int id, Group group, SnapshotCopy backup) throws IOException {
+        MmapStorage.format(dir,
+            new Storage.Identity(group.clusterId(), id, new SecureRandom().nextLong(), true).with(durability));
+        final MmapConfig sizes = MmapConfig.defaults();
+        try (MmapStorage storage = MmapStorage.open(dir,
+            new MmapConfig(sizes.segmentBytes(), sizes.tailBytes(), SnapshotPace.unpaced()));
+             InputStream state = backup.open()) {
+            storage.snapshots().save(group.index(), group.term(), backup.snapshot().stateHash(),
+                configuration(group, backup), out -> copy(state, out, id));
+            storage.votes().persist(group.term(), VoteStore.NOBODY);
+            storage.log().reset(group.index(), group.term());
+            storage.requireFounders(members.keySet());
+        }
+    }
+
+    private void copy(InputStream state, OutputStream out, int id) throws IOException {
+        final byte[] bytes = new byte[COPY_BYTES];
+        long done = 0;
+        for (int count = state.read(bytes); count >= 0; count = state.read(bytes)) {
+            out.write(bytes, 0, count);
+            done += count;
+            progress.accept(id, done);
+        }
+    }
+
+    /**
+     * Names the new members alone. The level is the backup's, so that members which different versions restore begin
+     * with the same configuration.
+     */
+    private Membership.Entry configuration(Group group, SnapshotCopy backup) {
+        final int level = backup.membership().map(entry -> entry.membership().level()).orElse(Levels.MEMBERS);
+        return new Membership.Entry(group.index(), new Membership(level, members.entrySet().stream()
+            .map(member -> new Membership.Member(member.getKey(), true, false, false, Membership.ANY_STORE,
+                member.getValue()))
+            .toList()));
+    }
+}

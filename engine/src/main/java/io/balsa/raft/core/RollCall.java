@@ -1,0 +1,91 @@
+package io.balsa.raft.core;
+
+/**
+ * Finds out, just before a leader changes who decides, whether the old and the new voters could commit that change. A
+ * joint entry counts from when it is appended, so one that needs a dead server stops the group for good.
+ *
+ * <p>A server is present if it has just echoed a round that began after the roll call did, holds the log as it was
+ * then, and has room for more. What a new leader assumes of its peers is no evidence.
+ */
+final class RollCall {
+    /** How a roll call stands. Each result but {@link #OPEN} ends it. */
+    enum Result {
+        OPEN, PRESENT, ABSENT
+    }
+
+    private static final long NONE = Long.MIN_VALUE;
+
+    private final RaftState state;
+    private final LogTerms log;
+    private final Rows rows;
+    private final Peers peers;
+    private final Rounds rounds;
+    private final long timeoutNs;
+    private final long heartbeatNs;
+    private long ticket = NONE;
+    private long neededIndex;
+    private long deadlineNs;
+    private boolean wasAsked;
+
+    RollCall(RaftState state, LogTerms log, Rows rows, Peers peers, Rounds rounds, Settings settings) {
+        this.state = state;
+        this.log = log;
+        this.rows = rows;
+        this.peers = peers;
+        this.rounds = rounds;
+        timeoutNs = settings.electionTimeoutNs();
+        heartbeatNs = settings.heartbeatNs();
+    }
+
+    /** Forgets the roll call under way. */
+    void reset() {
+        ticket = NONE;
+    }
+
+    /** Ends a cycle. A roll call that no caller asks for any more must not serve a later one. */
+    void onTime() {
+        if (!wasAsked) {
+            reset();
+        }
+        wasAsked = false;
+    }
+
+    /**
+     * Begins a roll call, or says how it stands. The caller asks in every cycle until it has ended.
+     *
+     * @param wanted         its {@link Configuration#voters} and its {@link Configuration#next} need a majority each
+     * @param needsNewcomers false while newcomers are only to be sent the log: they are then taken to be present
+     */
+    Result take(Configuration wanted, boolean needsNewcomers, long nowNs) {
+        wasAsked = true;
+        if (ticket == NONE) {
+            ticket = rounds.ticket();
+            neededIndex = log.lastIndex();
+            deadlineNs = nowNs + timeoutNs + peers.longestRoundTripNs();
+        }
+        final boolean present = isMajority(wanted.voters(), wanted, needsNewcomers, nowNs)
+            && isMajority(wanted.next(), wanted, needsNewcomers, nowNs);
+        if (!present && nowNs - deadlineNs < 0) {
+            return Result.OPEN;
+        }
+        reset();
+        return present ? Result.PRESENT : Result.ABSENT;
+    }
+
+    private boolean isMajority(int[] servers, Configuration wanted, boolean needsNewcomers, long nowNs) {
+        int present = 0;
+        for (final int server : servers) {
+            final boolean isNewcomer = !Configurations.contains(wanted.voters(), server);
+            present += server == state.selfId || (isNewcomer && !needsNewcomers)
+                || isPresent(rows.rowOf(server), isNewcomer, nowNs) ? 1 : 0;
+        }
+        return present > servers.length / 2;
+    }
+
+    private boolean isPresent(int row, boolean isNewcomer, long nowNs) {
+        // Rounds are named by this leader's clock. An early answer does not last while the roll call waits for others.
+        final long oldestRound = Math.max(ticket, nowNs - 2 * (heartbeatNs + peers.roundTripNs[row]));
+        return (isNewcomer || peers.counts[row]) && rounds.echoed(row) >= oldestRound
+            && peers.matchIndex[row] >= neededIndex && !peers.full[row];
+    }
+}

@@ -1,0 +1,46 @@
+package io.balsa.raft.internal;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.balsa.raft.internal.call.Changes;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.session.Submissions;
+
+/** Begins an orderly stop: refuses new commands and changes, and tells when all earlier ones have their outcomes. */
+final class Drain {
+    private final Proposals<?> proposals;
+    /** Null where the state machine has no sessions. */
+    private final Submissions submissions;
+    private final Changes changes;
+    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+    private volatile boolean begun;
+
+    Drain(Proposals<?> proposals, Submissions submissions, Changes changes) {
+        this.changes = changes;
+        this.proposals = proposals;
+        this.submissions = submissions;
+    }
+
+    /** Returns a future of the caller's own, which also completes when the node ends. Any thread. */
+    CompletableFuture<Boolean> begin() {
+        proposals.refuseCommands();
+        changes.refuseMore();
+        if (submissions != null) {
+            submissions.refuseMore();
+        }
+        begun = true;
+        return over.copy();
+    }
+
+    /** Called by the loop in every cycle. */
+    void look() {
+        if (begun && !over.isDone() && proposals.finishCommands() && (submissions == null || submissions.size() == 0)
+            && changes.areSettled()) {
+            over.complete(true);
+        }
+    }
+
+    void stop() {
+        over.complete(true);
+    }
+}

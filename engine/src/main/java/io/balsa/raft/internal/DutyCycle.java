@@ -1,0 +1,264 @@
+package io.balsa.raft.internal;
+
+import java.util.Optional;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Storage;
+
+/**
+ * Runs a member's parts in turn, one cycle at a time, and ends them. Belongs to the loop.
+ *
+ * <pre>{@code
+ *   1  entries that are durable now      RaftLog -> RaftCore
+ *   2  finished work on snapshots        OffLoop -> Snapshots, SnapshotSender, SnapshotReceiver
+ *   3  messages from the peers           Transport -> Inbox -> RaftCore
+ *   4  commands and reads from callers   Proposals, Submissions -> RaftCore, RaftLog, Reads
+ *   5  elections, heartbeats, new        RaftCore.onTime -> NodeEffects -> Outbox -> Transport
+ *      entries for the followers
+ *   6  committed entries                 RaftLog -> Applier -> StateMachine -> Completion
+ *   7  reads that are linearizable now   Reads -> ReadCompletion
+ * }</pre>
+ */
+public final class DutyCycle {
+    /** {@link #doWork}: the calling thread has lost the node, see {@link Baton}, and must not touch it any more. */
+    static final int LOOP_IS_GONE = Applier.LOOP_IS_GONE;
+
+    private static final int FRAMES_PER_CYCLE = 64;
+    private static final int PROPOSALS_PER_CYCLE = 1024;
+    /** Between two attempts at what the log or the transport has no room for now. */
+    private static final long BUSY_NS = 1_000_000;
+
+    private final Wiring<?> parts;
+    private final RaftCore core;
+    private final RaftLog log;
+    private final long heartbeatNs;
+    private final boolean countsInMemory;
+    private final RaftLog.PersistedConsumer onPersisted;
+
+    private long firstIndex;
+    private boolean isVerdictKept;
+    private boolean isNamingKept;
+    private long askedForRoomNs;
+    private boolean closed;
+    private Optional<String> failure = Optional.empty();
+
+    public DutyCycle(Wiring<?> parts) {
+        this.parts = parts;
+        core = parts.core;
+        log = parts.log;
+        heartbeatNs = parts.config.heartbeatInterval().toNanos();
+        countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
+        onPersisted = countsInMemory ? core::onPersisted : (index, term) -> {
+            parts.stages.forced(index);
+            core.onPersisted(index, term);
+        };
+        firstIndex = log.firstIndex();
+        askedForRoomNs = parts.nowNs;
+        isNamingKept = parts.storage.isNamingKept();
+        core.belonging().onNamingKept(isNamingKept);
+    }
+
+    /** Runs one cycle. Returns how much was done, or {@link #LOOP_IS_GONE}. */
+    public int doWork(long nowNs) {
+        parts.nowNs = nowNs;
+        parts.events.at(nowNs);
+        parts.inbox.at(nowNs);
+        parts.reads.at(nowNs, parts.applier.appliedIndex());
+        parts.outbox.hasApplied(parts.applier.appliedIndex());
+        int work = parts.transport.doWork();
+        work += log.pollPersisted(onPersisted);
+        work += parts.offLoop.deliver();
+        lookAtTheDisk(nowNs);
+        log.beginBatch();
+        // more than arrive, so that the queue empties
+        work += parts.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
+        do {
+            work += parts.transport.poll(parts.inbox, FRAMES_PER_CYCLE);
+        } while (parts.forwarded != null && parts.forwarded.expectsMore(FRAMES_PER_CYCLE));
+        keepVerdict();
+        keepNaming();
+        work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
+        if (parts.submissions != null) {
+            work += parts.submissions.doWork(nowNs) + parts.forwarded.append();
+        }
+        if (countsInMemory) {
+            work += countWhatWasAppended();
+        }
+        parts.handshakeTimers.greet(nowNs);
+        parts.changes.look(nowNs);
+        parts.peerChanges.tell();
+        parts.handOvers.look(nowNs);
+        parts.drain.look();
+        parts.reads.look();
+        core.onTime(nowNs);
+        parts.reads.tell();
+        if (askedForRoomNs == nowNs) { // once in a heartbeat interval
+            parts.attendance.look(core.role() == Role.LEADER, parts.newestMembers(), nowNs);
+        }
+        work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
+        if (parts.outbox.hasSpoken()) {
+            work += parts.transport.doWork(); // messages leave before the state machine takes its time
+            parts.stages.sent();
+        }
+        log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
+        parts.events.members(parts.configurations, core.commitIndex());
+        final int applied = parts.applier.doWork();
+        if (applied == LOOP_IS_GONE) {
+            return LOOP_IS_GONE;
+        }
+        parts.events.ready(parts.applier.appliedTerm());
+        return work + applied + parts.reads.serve(parts.applier.appliedIndex());
+    }
+
+    /** The log of a second founding holds no evidence against it, so the storage must. */
+    private void keepVerdict() {
+        if (!isVerdictKept && core.belonging().isSecondFounding()) {
+            isVerdictKept = true;
+            if (!parts.storage.isSecondFounding()) {
+                parts.storage.markSecondFounding();
+            }
+        }
+    }
+
+    /** Without this mark, a directory that crashes and is replaced could take its committed naming for a lost one. */
+    private void keepNaming() {
+        final boolean isToBeKept = core.belonging().isNamingToBeKept();
+        if (isToBeKept != isNamingKept) {
+            isNamingKept = isToBeKept;
+            parts.storage.keepNaming(isToBeKept);
+        }
+        core.belonging().onNamingKept(isNamingKept);
+    }
+
+    /** Lets this cycle's answers acknowledge what it appended, though no disk has it yet. */
+    private int countWhatWasAppended() {
+        parts.stages.forced(log.forcedIndex());
+        final int work = log.pollPersisted(onPersisted);
+        followCompaction();
+        return work;
+    }
+
+    /** To be called after each poll of the log, in which its front may go: what is gone cannot be sent. */
+    private void followCompaction() {
+        if (log.firstIndex() != firstIndex) {
+            firstIndex = log.firstIndex();
+            core.onCompacted(firstIndex - 1);
+        }
+    }
+
+    /** Up to where this node's log would survive a crash. */
+    private long forcedIndex() {
+        return countsInMemory ? log.forcedIndex() : core.persistedIndex();
+    }
+
+    private void lookAtTheDisk(long nowNs) {
+        followCompaction();
+        parts.snapshots.look(nowNs);
+        parts.snapshots.compactLog(forcedIndex());
+        if (nowNs - askedForRoomNs >= heartbeatNs) {
+            askedForRoomNs = nowNs;
+            parts.stages.roll(nowNs);
+            final RaftLog.Room room = log.roomFor(0);
+            final boolean full = room == RaftLog.Room.DISK_FULL;
+            core.onDiskFull(full, nowNs);
+            core.onDiskBehind(countsInMemory && room == RaftLog.Room.BUSY);
+            parts.outbox.diskIsFull(full);
+            parts.events.disk(full, log);
+            if (full) {
+                parts.snapshots.writeNow(); // only a snapshot lets the log go
+            }
+            parts.receiver.dropWhatIsOvertaken();
+            parts.handshakeTimers.readRoundTrips();
+            parts.handshakeTimers.lookForSilentPeers(nowNs);
+            parts.registrar.look(nowNs);
+            if (parts.submissions != null) {
+                parts.submissions.checkTimers(nowNs, parts.applier.appliedIndex());
+            }
+            if (core.belonging().isOut()) {
+                parts.trouble.onOut(core.belonging().isSecondFounding());
+            } else {
+                parts.trouble.look(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
+            }
+        }
+    }
+
+    /** Returns how long the loop may sleep after an idle cycle. */
+    public long restNs() {
+        final long nowNs = parts.nowNs;
+        if (parts.proposals.isWaitedFor() || parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor()) {
+            return BUSY_NS;
+        }
+        if (parts.deferred.areWaiting() || (parts.forwarded != null && parts.forwarded.areWaiting())) {
+            return BUSY_NS;
+        }
+        final long dueNs = Math.min(Math.min(core.dueNs(nowNs), parts.links.greetingDueNs()),
+            Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), askedForRoomNs + heartbeatNs));
+        final long sendNs = Math.min(parts.sender.dueNs(nowNs),
+            parts.submissions == null ? dueNs : parts.submissions.dueNs(nowNs));
+        return Math.max(Math.min(dueNs, sendNs) - nowNs, BUSY_NS);
+    }
+
+    public RaftStatus status() {
+        return NodeReports.status(parts, forcedIndex(), closed, failure);
+    }
+
+    /** Keeps why this node has stopped by itself; the first reason counts. */
+    public void keepReason(String reason) {
+        failure = failure.or(() -> Optional.of(reason));
+    }
+
+    /** Ends the member on the calling thread. Idempotent. */
+    public void close() {
+        if (closed) {
+            return;
+        }
+        try {
+            resign();
+            answerAll();
+        } finally {
+            try {
+                parts.transport.close();
+                keepCommitted();
+            } finally {
+                parts.storage.close();
+            }
+        }
+    }
+
+    /** Lets the next start show this state without a leader. A member that has failed leaves the earlier note. */
+    void keepCommitted() {
+        final long index = core.commitIndex();
+        if (failure.isEmpty() && index > 0) {
+            parts.storage.keepCommitted(new Storage.Committed(index, core.termAt(index)));
+        }
+    }
+
+    /** Shows the member as a follower without a leader from now on. */
+    void resign() {
+        closed = true;
+        parts.leadership.end();
+    }
+
+    /** Takes nothing more and answers everything under way as stopped. The ports may be closed meanwhile. */
+    void answerAll() {
+        try {
+            parts.proposals.stop();
+        } finally {
+            parts.looks.stop();
+            parts.changes.stop();
+            parts.handOvers.stop();
+            parts.drain.stop();
+            parts.snapshots.stop();
+            if (parts.submissions != null) {
+                parts.submissions.stop();
+            }
+        }
+    }
+}

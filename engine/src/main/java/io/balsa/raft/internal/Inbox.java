@@ -1,0 +1,517 @@
+package io.balsa.raft.internal;
+
+import java.util.Optional;
+
+import io.balsa.raft.core.EntryBatch;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.TermRuns;
+import io.balsa.raft.internal.apply.ClusterTime;
+import io.balsa.raft.internal.call.ForwardedChanges;
+import io.balsa.raft.internal.call.PeerChanges;
+import io.balsa.raft.internal.call.Reads;
+import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.peer.DeferredAppends;
+import io.balsa.raft.internal.peer.FieldRanges;
+import io.balsa.raft.internal.peer.HandshakeReceiver;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.peer.PartAssembly;
+import io.balsa.raft.internal.peer.PublishedLeadership;
+import io.balsa.raft.internal.peer.ReceivedEntries;
+import io.balsa.raft.internal.peer.Seats;
+import io.balsa.raft.internal.session.ForwardedEntries;
+import io.balsa.raft.internal.snapshot.SnapshotReceiver;
+import io.balsa.raft.internal.snapshot.SnapshotSender;
+import io.balsa.raft.internal.status.QuorumTrouble;
+import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.AppendEntriesDecoder;
+import io.balsa.raft.wire.AppendPartDecoder;
+import io.balsa.raft.wire.AppendResultDecoder;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.ChangeAnswerDecoder;
+import io.balsa.raft.wire.ChangeRequestDecoder;
+import io.balsa.raft.wire.ClockDecoder;
+import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.ForwardDecoder;
+import io.balsa.raft.wire.ForwardRefusalDecoder;
+import io.balsa.raft.wire.HelloDecoder;
+import io.balsa.raft.wire.InstallSnapshotDecoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
+import io.balsa.raft.wire.ReadAnswerDecoder;
+import io.balsa.raft.wire.ReadQuestionDecoder;
+import io.balsa.raft.wire.ReadmissionDecoder;
+import io.balsa.raft.wire.RequestVoteDecoder;
+import io.balsa.raft.wire.SnapshotResultDecoder;
+import io.balsa.raft.wire.TimeoutNowDecoder;
+import io.balsa.raft.wire.VoteDecoder;
+import org.agrona.DirectBuffer;
+
+/**
+ * Decodes frames into inputs of the core. A frame that does not fit (another cluster, another node, a former run of
+ * either side, an unknown layout, a length or value out of range) is dropped and counted before the core sees it.
+ */
+public final class Inbox implements Transport.FrameHandler {
+    private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
+
+    private final RaftCore core;
+    private final RaftLog log;
+    private final Links links;
+    private final Outbox outbox;
+    private final StateChecks checks;
+    private final QuorumTrouble trouble;
+    private final Storage storage;
+    private final Credentials credentials;
+    private final HandshakeReceiver handshakes;
+    private final PublishedLeadership leadership;
+    private final SnapshotReceiver receiver;
+    private final SnapshotSender sender;
+    private final Reads reads;
+    private final Optional<ClusterTime> time;
+    private final PeerMeters meters;
+    /** Null where the state machine has no sessions. */
+    private final ForwardedEntries forwarded;
+    private final DeferredAppends deferred;
+    private final ForwardedChanges passedOn;
+    private final PeerChanges peerChanges;
+    private final long clusterId;
+    private final int selfId;
+
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final EnvelopeDecoder envelope = new EnvelopeDecoder();
+    private final RequestVoteDecoder requestVote = new RequestVoteDecoder();
+    private final TimeoutNowDecoder timeoutNow = new TimeoutNowDecoder();
+    private final VoteDecoder vote = new VoteDecoder();
+    private final AppendEntriesDecoder appendEntries = new AppendEntriesDecoder();
+    private final AppendPartDecoder appendPart = new AppendPartDecoder();
+    private final AppendResultDecoder appendResult = new AppendResultDecoder();
+    private final ReadmissionDecoder readmission = new ReadmissionDecoder();
+    private final ReadQuestionDecoder readQuestion = new ReadQuestionDecoder();
+    private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
+    private final ClockDecoder clock = new ClockDecoder();
+    private final ForwardDecoder forward = new ForwardDecoder();
+    private final ForwardRefusalDecoder forwardRefusal = new ForwardRefusalDecoder();
+    private final ChangeRequestDecoder changeRequest = new ChangeRequestDecoder();
+    private final ChangeAnswerDecoder changeAnswer = new ChangeAnswerDecoder();
+    private final InstallSnapshotDecoder installSnapshot = new InstallSnapshotDecoder();
+    private final SnapshotResultDecoder snapshotResult = new SnapshotResultDecoder();
+    private final ReceivedEntries received = new ReceivedEntries();
+    private final ReceivedRuns runs = new ReceivedRuns();
+    private final PartAssembly assembly = new PartAssembly();
+
+    /** Of the sender of the frame now being handled. */
+    private int row;
+    private long nowNs;
+    private long dropped;
+    private volatile String otherCluster;
+
+    Inbox(RaftCore core, RaftLog log, Links links, Outbox outbox, StateChecks checks, QuorumTrouble trouble,
+          SnapshotReceiver receiver, SnapshotSender sender, Reads reads, Optional<ClusterTime> time,
+          Storage storage, Credentials credentials, HandshakeReceiver handshakes, ForwardedEntries forwarded,
+          DeferredAppends deferred, PublishedLeadership leadership, ForwardedChanges passedOn,
+          PeerChanges peerChanges) {
+        this.passedOn = passedOn;
+        this.peerChanges = peerChanges;
+        this.leadership = leadership;
+        this.deferred = deferred;
+        this.forwarded = forwarded;
+        this.time = time;
+        this.reads = reads;
+        this.handshakes = handshakes;
+        this.credentials = credentials;
+        this.core = core;
+        this.log = log;
+        this.links = links;
+        this.outbox = outbox;
+        this.checks = checks;
+        this.receiver = receiver;
+        this.sender = sender;
+        this.storage = storage;
+        this.trouble = trouble;
+        meters = new PeerMeters(core, links.rows());
+        clusterId = storage.identity().clusterId();
+        selfId = storage.identity().nodeId();
+    }
+
+    /** A cycle begins. */
+    void at(long cycleNowNs) {
+        nowNs = cycleNowNs;
+        core.onCycle(cycleNowNs);
+    }
+
+    PeerMeters meters() {
+        return meters;
+    }
+
+    /** Frames dropped so far. */
+    long dropped() {
+        return dropped;
+    }
+
+    @Override
+    public void onFrame(DirectBuffer buffer, int offset, int length) {
+        if (length < ENVELOPE_END) {
+            dropped++;
+            return;
+        }
+        header.wrap(buffer, offset);
+        envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH);
+        final boolean toUs = header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
+            && envelope.clusterId() == clusterId && envelope.to() == selfId && envelope.from() != selfId;
+        row = links.rowOf(envelope.from());
+        if (row < 0 && toUs && header.templateId() == HelloDecoder.TEMPLATE_ID
+            && handshakes.welcome(header, envelope, buffer, offset, length)) {
+            row = links.rowOf(envelope.from());
+        }
+        if (!toUs || row < 0 || header.blockLength() < leastBlockLength(header.templateId(), header.version())
+            || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
+            dropped++;
+            if (toUs && row < 0 && !handshakes.mayComeFromAnybody()) {
+                trouble.onStranger(envelope.from(), nowNs);
+            }
+            noteOtherCluster();
+        } else if (header.templateId() == HelloDecoder.TEMPLATE_ID) {
+            dropped += handshakes.take(header, envelope, row, buffer, offset, length, nowNs) ? 0 : 1;
+            leadership.onHandshake();
+        } else if (handshakes.seats().shutsOut(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
+            dropped++;
+            greet(); // so that a peer that restarted, or took us for our former run, learns better
+        } else if (!wrapAndCheck(buffer, offset)) {
+            dropped++;
+        } else if (usurps(handshakes.seats())) {
+            dropped++;
+            if (handshakes.seats().isRivalFounder(row)) {
+                trouble.onRivalFounder(envelope.from(), nowNs);
+            }
+            greet(); // which tells it, or brings a newer claim
+        } else {
+            links.heard(row, nowNs);
+            dispatch(buffer, offset, offset + length);
+        }
+    }
+
+    /** Whether this frame is a candidate's or a leader's, and its sender may be neither. */
+    private boolean usurps(Seats seats) {
+        return switch (header.templateId()) {
+            case AppendEntriesDecoder.TEMPLATE_ID -> seats.mayNotLead(row) && !seats.mayProveAnotherFounding(row);
+            case RequestVoteDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
+                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> seats.mayNotLead(row);
+            default -> false;
+        };
+    }
+
+    private void noteOtherCluster() {
+        if (otherCluster == null && header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
+            && envelope.clusterId() != clusterId) {
+            otherCluster = "node " + envelope.from() + " of cluster " + Long.toHexString(envelope.clusterId())
+                + " sends to this member of cluster " + Long.toHexString(clusterId) + ". Its messages are dropped. Give"
+                + " all members the same cluster name, and each cluster its own ports";
+        }
+    }
+
+    /** Describes the first sender of another cluster, or is null. Any thread. */
+    public String otherCluster() {
+        return otherCluster;
+    }
+
+    /** A shorter block has no room for the fields that are read; an unknown message is never long enough. */
+    private static int leastBlockLength(int templateId, int version) {
+        return switch (templateId) {
+            case HelloDecoder.TEMPLATE_ID -> HandshakeReceiver.leastBlockLength(version);
+            case RequestVoteDecoder.TEMPLATE_ID -> version < RequestVoteDecoder.admitsSinceVersion()
+                ? RequestVoteDecoder.handOverEncodingOffset() : RequestVoteDecoder.BLOCK_LENGTH;
+            case VoteDecoder.TEMPLATE_ID -> VoteDecoder.BLOCK_LENGTH;
+            case TimeoutNowDecoder.TEMPLATE_ID -> TimeoutNowDecoder.BLOCK_LENGTH;
+            case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.BLOCK_LENGTH;
+            case AppendPartDecoder.TEMPLATE_ID -> AppendPartDecoder.BLOCK_LENGTH;
+            case AppendResultDecoder.TEMPLATE_ID -> AppendResultDecoder.BLOCK_LENGTH;
+            case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
+            case ReadQuestionDecoder.TEMPLATE_ID -> ReadQuestionDecoder.BLOCK_LENGTH;
+            case ReadAnswerDecoder.TEMPLATE_ID -> ReadAnswerDecoder.BLOCK_LENGTH;
+            case ClockDecoder.TEMPLATE_ID -> ClockDecoder.BLOCK_LENGTH;
+            case ForwardDecoder.TEMPLATE_ID -> ForwardDecoder.BLOCK_LENGTH;
+            case ForwardRefusalDecoder.TEMPLATE_ID -> ForwardRefusalDecoder.BLOCK_LENGTH;
+            case ChangeRequestDecoder.TEMPLATE_ID -> ChangeRequestDecoder.BLOCK_LENGTH;
+            case ChangeAnswerDecoder.TEMPLATE_ID -> ChangeAnswerDecoder.BLOCK_LENGTH;
+            case InstallSnapshotDecoder.TEMPLATE_ID -> InstallSnapshotDecoder.BLOCK_LENGTH;
+            case SnapshotResultDecoder.TEMPLATE_ID -> SnapshotResultDecoder.BLOCK_LENGTH;
+            default -> Integer.MAX_VALUE;
+        };
+    }
+
+    /** Wraps the decoder of a message that has {@link FieldRanges}, and returns whether they hold. */
+    private boolean wrapAndCheck(DirectBuffer buffer, int at) {
+        return switch (header.templateId()) {
+            case AppendEntriesDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(appendEntries.wrapAndApplyHeader(buffer, at, header));
+            case AppendResultDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(appendResult.wrapAndApplyHeader(buffer, at, header));
+            case AppendPartDecoder.TEMPLATE_ID -> FieldRanges.hold(appendPart.wrapAndApplyHeader(buffer, at, header));
+            case RequestVoteDecoder.TEMPLATE_ID -> FieldRanges.hold(requestVote.wrapAndApplyHeader(buffer, at, header));
+            case VoteDecoder.TEMPLATE_ID -> FieldRanges.hold(vote.wrapAndApplyHeader(buffer, at, header));
+            case InstallSnapshotDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(installSnapshot.wrapAndApplyHeader(buffer, at, header));
+            case SnapshotResultDecoder.TEMPLATE_ID ->
+                FieldRanges.hold(snapshotResult.wrapAndApplyHeader(buffer, at, header));
+            case ReadmissionDecoder.TEMPLATE_ID -> FieldRanges.hold(readmission.wrapAndApplyHeader(buffer, at, header));
+            default -> true;
+        };
+    }
+
+    private void dispatch(DirectBuffer buffer, int offset, int end) {
+        switch (header.templateId()) {
+            case AppendEntriesDecoder.TEMPLATE_ID -> onAppendEntries(buffer, offset, end);
+            case AppendResultDecoder.TEMPLATE_ID -> onAppendResult(end);
+            case AppendPartDecoder.TEMPLATE_ID -> onAppendPart(buffer, offset, end);
+            case RequestVoteDecoder.TEMPLATE_ID -> {
+                if (requestVote.preVote() == BooleanType.NO) { // else the term is one that it is not in
+                    links.promises(row, requestVote.term(), 0);
+                }
+                core.onRequestVote(envelope.from(), requestVote.term(), requestVote.lastLogIndex(),
+                    requestVote.lastLogTerm(), requestVote.preVote() == BooleanType.YES, admitsUs(),
+                    isHandOver(), nowNs);
+                handshakes.onCandidate(envelope.from());
+            }
+            case VoteDecoder.TEMPLATE_ID -> {
+                if (vote.preVote() == BooleanType.NO) {
+                    links.promises(row, vote.term(), 0);
+                }
+                final boolean granted = vote.granted() == BooleanType.YES;
+                if (!granted || credentials.count(row)) { // as a refusal, a pre-vote would raise our term
+                    core.onVote(envelope.from(), vote.term(), granted, vote.preVote() == BooleanType.YES, nowNs);
+                }
+            }
+            case TimeoutNowDecoder.TEMPLATE_ID -> {
+                timeoutNow.wrapAndApplyHeader(buffer, offset, header);
+                core.onTimeoutNow(envelope.from(), timeoutNow.term(), timeoutNow.lastLogIndex(),
+                    timeoutNow.lastLogTerm(), nowNs);
+            }
+            case InstallSnapshotDecoder.TEMPLATE_ID -> onInstallSnapshot(buffer, end);
+            case SnapshotResultDecoder.TEMPLATE_ID -> {
+                core.onSnapshotResult(envelope.from(), snapshotResult.term(), nowNs);
+                sender.onResult(links.rowOf(envelope.from()), snapshotResult.lastIncludedIndex(),
+                    snapshotResult.contentHash(), snapshotResult.position(), snapshotResult.written(), nowNs);
+            }
+            case ReadmissionDecoder.TEMPLATE_ID -> {
+                core.onReadmission(envelope.from(), readmission.term(), readmission.confirmedIndex(), nowNs);
+            }
+            case ReadQuestionDecoder.TEMPLATE_ID -> {
+                readQuestion.wrapAndApplyHeader(buffer, offset, header);
+                reads.answers().onQuestion(row, readQuestion.number());
+            }
+            case ReadAnswerDecoder.TEMPLATE_ID -> {
+                readAnswer.wrapAndApplyHeader(buffer, offset, header);
+                reads.requests().onAnswer(readAnswer.number(), readAnswer.readIndex());
+            }
+            case ClockDecoder.TEMPLATE_ID -> {
+                clock.wrapAndApplyHeader(buffer, offset, header);
+                time.ifPresent(known -> known.onClock(row, clock.millis()));
+            }
+            case ForwardDecoder.TEMPLATE_ID -> {
+                forward.wrapAndApplyHeader(buffer, offset, header);
+                dropped += forwarded != null && forwarded.onFrame(row, forward, end) ? 0 : 1;
+            }
+            case ForwardRefusalDecoder.TEMPLATE_ID -> {
+                forwardRefusal.wrapAndApplyHeader(buffer, offset, header);
+                if (forwarded != null) {
+                    forwarded.onRefusal(forwardRefusal.origin(), forwardRefusal.ticket(), envelope.from());
+                }
+            }
+            case ChangeRequestDecoder.TEMPLATE_ID -> {
+                changeRequest.wrapAndApplyHeader(buffer, offset, header);
+                dropped += peerChanges.onRequest(row, changeRequest, end) ? 0 : 1;
+            }
+            case ChangeAnswerDecoder.TEMPLATE_ID -> {
+                changeAnswer.wrapAndApplyHeader(buffer, offset, header);
+                dropped += passedOn.onAnswer(row, changeAnswer, end) ? 0 : 1;
+            }
+            default -> dropped++;
+        }
+    }
+
+    private boolean isHandOver() {
+        return header.version() >= RequestVoteDecoder.handOverSinceVersion()
+            && requestVote.handOver() == BooleanType.YES;
+    }
+
+    private boolean admitsUs() {
+        return header.version() >= RequestVoteDecoder.admitsSinceVersion()
+            && requestVote.admits() == storage.identity().storeId();
+    }
+
+    private void onInstallSnapshot(DirectBuffer buffer, int end) {
+        final int bytesOffset = installSnapshot.limit() + InstallSnapshotDecoder.bytesHeaderLength();
+        final int length = bytesOffset <= end ? installSnapshot.bytesLength() : -1;
+        if (length < 0 || length > end - bytesOffset) {
+            dropped++;
+            return;
+        }
+        receiver.onInstallSnapshot(row, installSnapshot.term(), new Snapshot(
+            installSnapshot.lastIncludedIndex(), installSnapshot.lastIncludedTerm(), installSnapshot.stateHash(),
+            installSnapshot.contentHash(), installSnapshot.length()), installSnapshot.position(), buffer, bytesOffset,
+            length, nowNs);
+    }
+
+    private void greet() {
+        if (links.mayGreet(row, nowNs)) {
+            outbox.hello(row, false);
+        }
+    }
+
+    private void onAppendEntries(DirectBuffer buffer, int offset, int end) {
+        received.clear(buffer);
+        if (appendEntries.limit() + AppendEntriesDecoder.EntriesDecoder.HEADER_SIZE > end) {
+            dropped++;
+            return;
+        }
+        final AppendEntriesDecoder.EntriesDecoder entries = appendEntries.entries();
+        if (entries.actingBlockLength() < AppendEntriesDecoder.EntriesDecoder.sbeBlockLength()) {
+            dropped++;
+            return;
+        }
+        long termBefore = appendEntries.prevLogTerm();
+        while (entries.hasNext()) {
+            entries.next();
+            final int commandOffset = appendEntries.limit() + AppendEntriesDecoder.EntriesDecoder.commandHeaderLength();
+            final int commandLength = commandOffset <= end ? entries.commandLength() : -1;
+            if (commandLength < 0 || commandLength > end - commandOffset) {
+                dropped++;
+                return;
+            }
+            final long term = entries.entryTerm();
+            if (commandLength > log.maxCommandLength()
+                || !FieldRanges.isEntry(termBefore, term, appendEntries.term(), entries.kind(), commandLength)) {
+                dropped++;
+                return;
+            }
+            termBefore = term;
+            received.add(term, entries.kind(), commandOffset, commandLength);
+            entries.skipCommand();
+        }
+        // Heartbeats pass. An empty message that follows deferred entries would be rejected ahead of them.
+        if (deferred.onArrival(appendEntries.term(), nowNs)
+            && (received.count() > 0 || (deferred.areWaiting() && appendEntries.prevLogIndex() > core.lastIndex()))
+            && deferred.defer(buffer, offset, end - offset, appendEntries.prevLogIndex(),
+                received.count() > 0 ? 0 : DeferredAppends.EMPTY, received.totalBytes())) {
+            if (received.count() == 0 && forwarded != null) { // only callers of submit wait for it
+                deferred.keepWordOf(appendEntries.leaderCommit(), buffer, offset, end - offset);
+            }
+            return;
+        }
+        links.promises(row, appendEntries.term(), appendEntries.durableIndex());
+        checks.agreed(appendEntries.agreedIndex(), appendEntries.agreedHash());
+        append(appendEntries.term(), appendEntries.round(), appendEntries.prevLogIndex(), appendEntries.prevLogTerm(),
+            appendEntries.leaderCommit());
+    }
+
+    private void onAppendPart(DirectBuffer buffer, int offset, int end) {
+        final int partOffset = appendPart.limit() + AppendPartDecoder.partHeaderLength();
+        final int partLength = partOffset <= end ? appendPart.partLength() : -1;
+        if (partLength < 0 || partLength > end - partOffset || appendPart.commandLength() > log.maxCommandLength()) {
+            dropped++;
+            return;
+        }
+        if (deferred.onArrival(appendPart.term(), nowNs) && deferred.defer(buffer, offset, end - offset,
+            appendPart.prevLogIndex(), appendPart.partOffset(), appendPart.commandLength())) {
+            return;
+        }
+        final boolean whole = assembly.add(envelope.from(), appendPart.term(), appendPart.prevLogIndex() + 1,
+            appendPart.commandLength(), appendPart.partOffset(), buffer, partOffset, partLength);
+        if (whole) {
+            received.clear(assembly.buffer());
+            received.add(appendPart.entryTerm(), appendPart.kind(), 0, appendPart.commandLength());
+            append(appendPart.term(), appendPart.round(), appendPart.prevLogIndex(), appendPart.prevLogTerm(),
+                appendPart.leaderCommit());
+        }
+    }
+
+    private void append(long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
+        EntryBatch entries = received;
+        if (received.count() > 0 && log.roomFor(received.totalBytes()) != RaftLog.Room.YES) {
+            // Entries we cannot take now are as good as lost on the way, but the leader was heard.
+            entries = EntryBatch.NONE;
+        }
+        core.onAppendEntries(envelope.from(), term, round, prevLogIndex, prevLogTerm, leaderCommit, entries, nowNs);
+        meters.onAppend(term, leaderCommit, nowNs);
+    }
+
+    private void onAppendResult(int end) {
+        final boolean isForeignTerm = appendResult.term() > core.currentTerm()
+            && appendResult.voter() == BooleanType.YES && credentials.isUnnamed(row);
+        if (isForeignTerm || !readRuns(end)) {
+            dropped++;
+            return;
+        }
+        meters.onResult(row, appendResult.term(), appendResult.round(), appendResult.success() == BooleanType.YES,
+            appendResult.diskFull() == BooleanType.YES, nowNs);
+        links.promises(row, appendResult.term(), appendResult.matchIndex());
+        final boolean voter = appendResult.voter() == BooleanType.YES && credentials.count(row);
+        core.onPeerDiskFull(envelope.from(), appendResult.diskFull() == BooleanType.YES);
+        final long heldIndex = Math.max(appendResult.matchIndex(), appendResult.lastLogIndex());
+        core.onPeerApplied(row, envelope.reserved() == 0 ? Long.MAX_VALUE : heldIndex - (envelope.reserved() - 1));
+        if (voter) {
+            checks.reported(row, appendResult.checkIndex(), appendResult.stateHash());
+        }
+        if (appendResult.success() == BooleanType.YES) {
+            core.onAppendSuccess(envelope.from(), appendResult.term(), appendResult.round(), appendResult.matchIndex(),
+                appendResult.verifiedIndex(), voter, nowNs);
+            return;
+        }
+        core.onAppendRejection(envelope.from(), appendResult.term(), appendResult.round(),
+            appendResult.prevLogIndex(), appendResult.lastLogIndex(), runs, voter, nowNs);
+    }
+
+    /** Returns false where the frame ends before its runs do. */
+    private boolean readRuns(int end) {
+        if (appendResult.limit() + AppendResultDecoder.RunsDecoder.HEADER_SIZE > end) {
+            return false;
+        }
+        final AppendResultDecoder.RunsDecoder group = appendResult.runs();
+        if (group.actingBlockLength() < AppendResultDecoder.RunsDecoder.sbeBlockLength()
+            || (long) group.count() * group.actingBlockLength() > end - appendResult.limit()) {
+            return false;
+        }
+        runs.read(group);
+        return true;
+    }
+
+    /** The newest runs of the rejection now being handled. */
+    private static final class ReceivedRuns implements TermRuns {
+        /** As many as a follower shows. The leader walks its own runs for each. */
+        private static final int MOST = 64;
+
+        private final long[] term = new long[MOST];
+        private final long[] firstIndex = new long[MOST];
+        private int count;
+
+        void read(AppendResultDecoder.RunsDecoder group) {
+            count = 0;
+            for (int older = group.count() - MOST; older > 0; older--) {
+                group.next();
+            }
+            while (group.hasNext()) {
+                group.next();
+                term[count] = group.runTerm();
+                firstIndex[count++] = group.firstIndex();
+            }
+        }
+
+        @Override
+        public int count() {
+            return count;
+        }
+
+        @Override
+        public long termOf(int run) {
+            return term[run];
+        }
+
+        @Override
+        public long firstIndexOf(int run) {
+            return firstIndex[run];
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package io.balsa.raft.internal;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.Effects;
+import io.balsa.raft.core.EntryBatch;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.core.TermRuns;
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.call.AppendCheck;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.call.Reads;
+import io.balsa.raft.internal.peer.Attendance;
+import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.peer.PeerAddresses;
+import io.balsa.raft.internal.peer.PublishedLeadership;
+import io.balsa.raft.internal.peer.ReceivedEntries;
+import io.balsa.raft.internal.peer.Window;
+import io.balsa.raft.internal.snapshot.SnapshotSender;
+import io.balsa.raft.internal.status.ElectionMeters;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.VoteStore;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Carries out what the core decides, through the ports. */
+final class NodeEffects implements Effects, Rows.Table {
+    private final RaftLog log;
+    private final VoteStore votes;
+    private final Links links;
+    private final Outbox outbox;
+    private final Window[] windows = new Window[Rows.MAX];
+    private final int windowBytes;
+    private final Applier<?> applier;
+    private final StateChecks checks;
+    private final SnapshotSender sender;
+    private final Stages stages;
+    private final ElectionMeters meters = new ElectionMeters();
+    private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
+    private final Credentials credentials;
+    private final PeerAddresses addresses;
+    private final NodeEvents events;
+    private final Attendance attendance;
+    private final PublishedLeadership leadership;
+
+    private Proposals<?> proposals;
+    private Reads reads;
+    private long elections;
+    private int leader = Outcome.Rejected.NO_LEADER;
+    private Members newest;
+
+    NodeEffects(RaftLog log, VoteStore votes, Links links, Outbox outbox, int windowBytes, Applier<?> applier,
+                StateChecks checks, SnapshotSender sender, Stages stages, Credentials credentials,
+                PeerAddresses addresses, Members newest, NodeEvents events, Attendance attendance,
+                PublishedLeadership leadership) {
+        this.leadership = leadership;
+        this.attendance = attendance;
+        this.events = events;
+        this.credentials = credentials;
+        this.addresses = addresses;
+        this.newest = newest;
+        this.log = log;
+        this.votes = votes;
+        this.links = links;
+        this.outbox = outbox;
+        this.applier = applier;
+        this.checks = checks;
+        this.sender = sender;
+        this.stages = stages;
+        this.windowBytes = windowBytes;
+        links.rows().register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        windows[row] = new Window(windowBytes);
+    }
+
+    void answerTo(Proposals<?> waitingForCommit, Reads waitingForRead) {
+        proposals = waitingForCommit;
+        reads = waitingForRead;
+    }
+
+    @Override
+    public void persistVote(long currentTerm, int votedFor) {
+        votes.persist(currentTerm, votedFor);
+        leadership.onTerm(currentTerm);
+    }
+
+    @Override
+    public void promote(long currentTerm, int votedFor) {
+        votes.promote(currentTerm, votedFor);
+        outbox.votes(true);
+        links.greetAgain(); // it wants nothing more
+    }
+
+    @Override
+    public void sendReadmission(int to, long term, long confirmedIndex) {
+        outbox.readmission(links.rowOf(to), term, confirmedIndex);
+    }
+
+    @Override
+    public void append(long index, EntryBatch entries, int from) {
+        final ReceivedEntries received = (ReceivedEntries) entries;
+        for (int i = from; i < received.count(); i++) {
+            AppendCheck.requireAt(index + i - from, log.append(received.termAt(i), received.kindAt(i),
+                received.buffer(), received.offsetAt(i), received.lengthAt(i)));
+        }
+        stages.received(index);
+    }
+
+    @Override
+    public void appendNoOp(long index, long term) {
+        AppendCheck.requireAt(index, log.append(term, RaftLog.NO_OP, nothing, 0, 0));
+    }
+
+    @Override
+    public boolean mayAppend(Configuration configuration) {
+        return log.roomFor(((Members) configuration).membership().encode().length) == RaftLog.Room.YES;
+    }
+
+    @Override
+    public void appendConfiguration(long index, long term, Configuration configuration) {
+        final byte[] bytes = ((Members) configuration).membership().encode();
+        AppendCheck.requireAt(index, log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(bytes), 0, bytes.length));
+    }
+
+    @Override
+    public void configured(long index, Configuration configuration) {
+        final Members before = newest;
+        newest = (Members) configuration;
+        credentials.configured(newest);
+        addresses.configured(before, newest, leader);
+    }
+
+    @Override
+    public void truncateFrom(long index) {
+        stages.end();
+        log.truncateFrom(index);
+    }
+
+    @Override
+    public void resetLog(long index, long term) {
+        stages.end();
+        log.reset(index, term);
+    }
+
+    @Override
+    public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
+        final int row = links.rowOf(to);
+        if (links.isKnown(row) && credentials.knowsLevel(row)) {
+            sender.send(row, term, nextIndex, credentials.snapshotRoom(row), nowNs);
+        }
+    }
+
+    @Override
+    public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
+        sendRequestVote(to, term, lastLogIndex, lastLogTerm, preVote, false);
+    }
+
+    @Override
+    public boolean hasApplied(long index) {
+        return applier.appliedIndex() >= index;
+    }
+
+    @Override
+    public void sendTimeoutNow(int to, long term, long lastLogIndex, long lastLogTerm) {
+        outbox.timeoutNow(links.rowOf(to), term, lastLogIndex, lastLogTerm);
+    }
+
+    @Override
+    public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote,
+                                boolean handOver) {
+        final int row = links.rowOf(to);
+        if (links.isKnown(row)) {
+            outbox.requestVote(row, term, lastLogIndex, lastLogTerm, preVote, handOver,
+                newest.isVoter(to) ? newest.storeOf(to) : Membership.ANY_STORE);
+        }
+    }
+
+    @Override
+    public void sendVote(int to, long term, boolean granted, boolean preVote) {
+        outbox.vote(links.rowOf(to), term, granted, preVote);
+    }
+
+    @Override
+    public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
+                                  long leaderCommit, long matchIndex, long lastIndex) {
+        final int row = links.rowOf(to);
+        if (!links.isKnown(row) || !credentials.knowsLevel(row)) {
+            return NOT_CONNECTED;
+        }
+        final Window window = windows[row];
+        sender.onEntries(row, matchIndex, window.advance(matchIndex, prevLogIndex));
+        if (lastIndex > prevLogIndex && !window.hasRoom()
+            && !window.hasRoom(outbox.undeliveredBytes(row, Transport.APPEND))) {
+            return NOT_NOW;
+        }
+        final int code = outbox.appendEntries(row, term, round, prevLogIndex, prevLogTerm, leaderCommit, lastIndex);
+        return switch (code) {
+            case Transport.ACCEPTED -> {
+                if (outbox.lastPacked() > prevLogIndex) {
+                    window.sent(outbox.lastPacked(), outbox.bytesSent());
+                    sender.onSent(row, outbox.lastPacked());
+                }
+                yield outbox.lastPacked();
+            }
+            case Transport.NOT_CONNECTED -> NOT_CONNECTED;
+            default -> NOT_NOW;
+        };
+    }
+
+    @Override
+    public boolean isDelivering(int to) {
+        return outbox.undeliveredBytes(links.rowOf(to), Transport.APPEND) > 0;
+    }
+
+    @Override
+    public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
+        final int row = links.rowOf(to);
+        if (links.isKnown(row)) {
+            sender.onMatch(row, prevLogIndex);
+            outbox.heartbeat(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
+        }
+    }
+
+    @Override
+    public void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex) {
+        outbox.appendSuccess(links.rowOf(to), term, round, matchIndex, verifiedIndex);
+    }
+
+    @Override
+    public void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex,
+                                    TermRuns runs) {
+        outbox.appendRejection(links.rowOf(to), term, round, prevLogIndex, lastLogIndex, runs);
+    }
+
+    @Override
+    public void commitTo(long index) {
+        stages.committed(index);
+        leadership.onCommit(index);
+        applier.commitTo(index);
+    }
+
+    @Override
+    public void readsConfirmed(long round) {
+        reads.confirm(round);
+    }
+
+    @Override
+    public void quorumLost(long nowNs) {
+        attendance.onQuorumLost(newest, nowNs);
+    }
+
+    /** Callers that wait on this node's leadership are told at once that it is over. */
+    @Override
+    public void roleChanged(Role role, long term, int leaderId) {
+        meters.roleChanged(role, term, leaderId);
+        leader = leaderId;
+        leadership.onLeader(term, leaderId);
+        events.role(role, term, leaderId);
+        checks.leads(role == Role.LEADER);
+        sender.stop();
+        if (role == Role.LEADER) {
+            elections++;
+            for (int row = 0; row < links.rows().count(); row++) {
+                windows[row].clear();
+            }
+        } else {
+            proposals.leadershipLost();
+            reads.leadershipLost(leaderId);
+        }
+    }
+
+    /** How often this node was elected. */
+    long elections() {
+        return elections;
+    }
+
+    ElectionMeters meters() {
+        return meters;
+    }
+}

@@ -1,0 +1,71 @@
+package io.balsa.raft.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Storage;
+
+/** Reads the status and the metrics of a member from its parts, between two cycles. */
+public final class NodeReports {
+    private static final int NO_LEADER = Outcome.Rejected.NO_LEADER;
+
+    private NodeReports() {
+    }
+
+    static RaftStatus status(Wiring<?> parts, long forcedIndex, boolean closed, Optional<String> failure) {
+        final RaftCore core = parts.core;
+        final Storage.Identity identity = parts.storage.identity();
+        return new RaftStatus(parts.config.nodeId(), closed ? Role.FOLLOWER : core.role(), core.currentTerm(),
+            closed ? NO_LEADER : core.leaderId(), core.lastIndex(), forcedIndex, core.commitIndex(),
+            parts.applier.appliedIndex(), core.isVoter() && core.isNamedVoter(), identity.clusterId(),
+            identity.durability(), parts.trouble.words(), parts.effects.elections(), peers(parts),
+            parts.inbox.dropped(), parts.outbox.refused(), parts.snapshots.status(), parts.checks.status(),
+            parts.applier.status(), parts.stages.status(), failure,
+            new Membership.Entry(parts.configurations.newestIndex(), parts.newestMembers().membership()),
+            core.belonging().isOut());
+    }
+
+    private static List<RaftStatus.Peer> peers(Wiring<?> parts) {
+        final RaftCore core = parts.core;
+        final Links links = parts.links;
+        final Members members = parts.newestMembers();
+        final List<RaftStatus.Peer> peers = new ArrayList<>(links.rows().count());
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (!links.isFree(row) && (members.isMember(links.id(row)) || members.isEmpty())) {
+                final boolean isSilent = core.role() == Role.LEADER // followers are silent among each other
+                    && links.isSilent(row, 2 * parts.config.electionTimeout().toNanos(), parts.nowNs);
+                peers.add(new RaftStatus.Peer(links.id(row), core.matchIndex(row), core.nextIndex(row),
+                    core.isStreaming(row), links.isKnown(row) && !isSilent, links.advertised[row]));
+            }
+        }
+        return peers;
+    }
+
+    /** Returns what the member has counted so far, with the status that was just taken. */
+    public static RaftMetrics metrics(Wiring<?> parts, RaftStatus status) {
+        final PeerMeters peers = parts.inbox.meters();
+        final List<RaftMetrics.Follower> followers = new ArrayList<>();
+        if (status.role() == Role.LEADER) {
+            for (final RaftStatus.Peer peer : status.peers()) {
+                followers.add(peers.read(parts.links.rowOf(peer.nodeId()), peer, parts.sender));
+            }
+        }
+        final int submitted = parts.submissions == null ? 0 : parts.submissions.size();
+        return new RaftMetrics(status, parts.nowNs, peers.leaderContactNs(parts.nowNs),
+            status.leaderId() == NO_LEADER ? OptionalLong.empty() : peers.leaderCommitIndex(),
+            parts.effects.meters().read(), parts.callers.meters().read(submitted + parts.slots.taken()),
+            parts.stages.totals(), parts.snapshots.meters().read(parts.events.diskIsFull(), parts.log.forces()),
+            List.copyOf(followers), parts.time.filter(time -> status.role() == Role.LEADER)
+                .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE));
+    }
+}

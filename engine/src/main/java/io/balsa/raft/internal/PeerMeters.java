@@ -1,0 +1,78 @@
+package io.balsa.raft.internal;
+
+import java.util.OptionalLong;
+
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.snapshot.SnapshotSender;
+import io.balsa.raft.spi.DurationRecorder;
+
+/** Measures the leader and the followers by their messages. Belongs to the loop. */
+final class PeerMeters implements Rows.Table {
+    private final RaftCore core;
+    private final Row[] followers = new Row[Rows.MAX];
+    private long leaderTerm = -1;
+    private long leaderCommit;
+    private long leaderHeardNs;
+
+    private static final class Row {
+        final DurationRecorder roundTrips = new DurationRecorder();
+        long round;
+        long backtracks;
+        boolean diskFull;
+    }
+
+    PeerMeters(RaftCore core, Rows rows) {
+        this.core = core;
+        rows.register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        followers[row] = new Row();
+    }
+
+    /** Notes an AppendEntries that the core has handled. */
+    void onAppend(long term, long commitIndex, long nowNs) {
+        if (term == core.currentTerm()) {
+            leaderTerm = term;
+            leaderCommit = Math.max(leaderCommit, commitIndex);
+            leaderHeardNs = nowNs;
+        }
+    }
+
+    /** Notes a follower's answer. The round that it echoes is the leader's clock at the time of sending. */
+    void onResult(int row, long term, long round, boolean success, boolean diskFull, long nowNs) {
+        if (term != core.currentTerm() || core.role() != Role.LEADER) {
+            return;
+        }
+        final Row follower = followers[row];
+        leaderHeardNs = nowNs; // so that a deposed leader counts from the end of its term
+        follower.diskFull = diskFull;
+        if (!success) {
+            follower.backtracks++;
+        } else if (round > follower.round && round <= nowNs) {
+            follower.round = round;
+            follower.roundTrips.record(nowNs - round);
+        }
+    }
+
+    long leaderContactNs(long nowNs) {
+        return core.role() == Role.LEADER ? 0 : nowNs - leaderHeardNs;
+    }
+
+    OptionalLong leaderCommitIndex() {
+        final boolean known = core.role() == Role.LEADER
+            || (leaderTerm == core.currentTerm() && core.belonging().leaderHeard() >= 0);
+        return known ? OptionalLong.of(Math.max(leaderCommit, core.commitIndex())) : OptionalLong.empty();
+    }
+
+    RaftMetrics.Follower read(int row, RaftStatus.Peer peer, SnapshotSender sender) {
+        final Row follower = followers[row];
+        return new RaftMetrics.Follower(peer, follower.diskFull, follower.backtracks, follower.roundTrips.read(),
+            sender.bytesWritten(row), sender.bytesInAll(row));
+    }
+}

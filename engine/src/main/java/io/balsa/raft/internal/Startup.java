@@ -1,0 +1,140 @@
+package io.balsa.raft.internal;
+
+import java.util.Optional;
+import java.util.Set;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.LogTerms;
+import io.balsa.raft.core.Settings;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Storage.Standing;
+import io.balsa.raft.spi.Transport;
+
+/** Prepares what the core starts with: checks the configuration against the storage and reads the recovered log. */
+final class Startup {
+    /** An answer is overdue after this time and a round trip. */
+    private static final long RESEND_NS = 15_000_000;
+
+    private Startup() {
+    }
+
+    /** @throws RaftException when a node of this configuration cannot work with this storage */
+    static void requireFit(RaftConfig config, Storage storage) {
+        final Storage.Identity identity = storage.identity();
+        if (identity.nodeId() != config.nodeId()) {
+            throw new RaftException("this directory belongs to node " + identity.nodeId() + ", not to node "
+                + config.nodeId() + ": start each node on its own directory");
+        }
+        final int maxCommandLength = storage.log().maxCommandLength();
+        if (maxCommandLength < config.maxCommandBytes()) {
+            throw new RaftException("this log takes commands of at most " + maxCommandLength + " bytes, but "
+                + config.maxCommandBytes() + " are configured: lower maxCommandBytes, on all members, or give the log"
+                + " larger segments and more memory");
+        }
+        if (config.unsafeRecovery() && identity.durability() != Durability.MEMORY_QUORUM) {
+            throw new RaftException("an unsafe recovery is for nodes of durability " + Durability.MEMORY_QUORUM
+                + "; this node's is " + identity.durability() + ": start it without, and rebuild it where it is"
+                + " damaged");
+        }
+    }
+
+    /** Refuses a transport that lacks a founder. From level 2 on the log and the peers say where members are. */
+    static void requirePeers(RaftConfig config, Members members, Transport transport) {
+        for (final int id : config.members()) {
+            if (members.level() < Levels.MEMBERS && id != config.nodeId() && !transport.hasPeer(id)) {
+                throw new RaftException("node " + id + " is among the members " + config.members()
+                    + ", but the transport has no address for it: give both the same members");
+            }
+        }
+    }
+
+    /**
+     * Reads who belongs to the group. Where nothing says so, those do that the node was started with, for ever.
+     *
+     * @param leadsToSnapshot whether the log is one that the newest snapshot covers the front of; any other says
+     *                        nothing that counts
+     * @throws RaftException when the directory was made for others
+     */
+    static Configurations configurations(RaftConfig config, Storage storage, boolean leadsToSnapshot) {
+        final Configurations configurations = storage.snapshots().newest().flatMap(storage.snapshots()::membersOf)
+            .map(entry -> new Configurations(entry.index(), new Members(entry.membership())))
+            .orElseGet(() -> new Configurations(0, founders(config, storage.identity())));
+        if (leadsToSnapshot) {
+            storage.log().recoveredConfigurations((index, term, kind, buffer, offset, length) -> {
+                if (index > configurations.newestIndex()) {
+                    configurations.append(index, new Members(Membership.decode(buffer, offset, length)));
+                }
+                return true;
+            });
+        }
+        if (configurations.newestIndex() == 0 && storage.identity().standing() != Standing.JOINING) {
+            storage.requireFounders(config.members()); // last: it may write
+        }
+        return configurations;
+    }
+
+    /** Returns whether this directory was made to found a group of one. */
+    static boolean foundedAlone(RaftConfig config, Storage storage) {
+        if (!storage.upgradesByItself() || config.members().size() > 1) {
+            return false;
+        }
+        try {
+            storage.requireFounders(config.members());
+            return true;
+        } catch (RaftException madeForOthers) { // once the log names the members, a node may be started with any
+            return false;
+        }
+    }
+
+    /** A newcomer knows nobody who decides until the group has told it. */
+    private static Members founders(RaftConfig config, Storage.Identity identity) {
+        return Members.founding(identity.standing() == Standing.JOINING ? Set.of() : config.members());
+    }
+
+    static Settings settings(RaftConfig config, Storage.Identity identity, int[] peerIds) {
+        return new Settings(config.nodeId(), peerIds, config.electionTimeout().toNanos(),
+            config.heartbeatInterval().toNanos(), RESEND_NS,
+            config.diskStallTimeout().toNanos(), config.preVote(), config.checkQuorum(),
+            config.noOpPerTerm(), identity.voter(),
+            identity.standing() == Standing.REBUILDING || identity.standing() == Standing.VOTE_LOST,
+            identity.standing() == Standing.VOTE_LOST, config.unsafeRecovery(),
+            identity.standing() == Standing.JOINING, identity.storeId());
+    }
+
+    /** Returns how far the recovered log is known to be committed: by its snapshot, or by the last clean stop. */
+    static long commitIndex(Storage storage, LogTerms terms, Optional<Snapshot> newest) {
+        return Math.max(newest.map(Snapshot::index).orElse(0L), storage.committed()
+            .filter(entry -> terms.holds(entry.index(), entry.term())).map(Storage.Committed::index).orElse(0L));
+    }
+
+    /** The terms of the recovered log, and whether it leads to the newest snapshot. */
+    record RecoveredLog(LogTerms terms, boolean leadsToSnapshot) {
+    }
+
+    /**
+     * Reads the terms of the recovered log. It does not lead to the newest snapshot where a crash came between that and
+     * the reset of the log that it called for, which is then to be made up for.
+     */
+    static RecoveredLog recoveredLog(RaftLog log, Optional<Snapshot> newest) {
+        final LogTerms terms = new LogTerms();
+        terms.recoveredBase(log.firstIndex() - 1, log.baseTerm());
+        log.recoveredTerms(terms::recovered);
+        final long covered = newest.map(Snapshot::index).orElse(0L);
+        if (covered < log.firstIndex() - 1) {
+            throw new LogCorruptException("the log begins with entry " + log.firstIndex() + ", but the newest intact "
+                + "snapshot covers entries up to " + covered + ": those between are lost here; start this node with "
+                + "BalsaNode.rebuild(true), so that its peers restore them");
+        }
+        return new RecoveredLog(terms,
+            newest.filter(snapshot -> terms.recoveredSnapshot(snapshot.index(), snapshot.term())).isEmpty());
+    }
+}

@@ -1,0 +1,172 @@
+package io.balsa.raft.internal;
+
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.apply.ApplyCall;
+import io.balsa.raft.internal.peer.Attendance;
+import io.balsa.raft.internal.session.Submissions;
+import io.balsa.raft.internal.thread.NodeLog;
+import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.internal.thread.Stop;
+
+/**
+ * Logs what an operator should know while the node goes on: slow calls of the state machine, snapshots that failed, a
+ * quorum that cannot be formed, silent followers, states that differ, completions that throw. Each is logged once.
+ */
+final class Warnings {
+    private static final long THROWN_EVERY_NS = 10_000_000_000L;
+    private static final long LONG_COMPLETION_NS = 1_000_000_000L;
+
+    private final NodeLog log;
+    private final Wiring<?> parts;
+    private volatile Applier.Slow slowApply;
+    private volatile String snapshotTrouble;
+    private volatile String quorumTrouble;
+    private volatile String stateTrouble;
+    private volatile String clockTrouble;
+    private volatile Submissions.Refusal refusal;
+    private volatile boolean otherClusterIsLogged;
+    private volatile Throwable thrown;
+    private volatile long logThrownNs = System.nanoTime();
+    private long lookedNs = System.nanoTime();
+    private long inCompletionNs;
+    private boolean completionIsTold;
+
+    Warnings(NodeLog log, Wiring<?> parts) {
+        this.log = log;
+        this.parts = parts;
+    }
+
+    /** Logs what has come up since the last call, or later where there is no memory for words. */
+    void logNews() {
+        try {
+            look();
+        } catch (OutOfMemoryError e) {
+            // the loop finds it out as well, and says so
+        }
+    }
+
+    private void look() {
+        logSlowApply(parts.applier.worthTelling());
+        logSnapshotTrouble(parts.snapshots.worthTelling());
+        logQuorumTrouble(parts.trouble.worthTelling());
+        logStateTrouble(parts.checks.worthTelling());
+        logAttendance();
+        if (parts.time.isPresent()) {
+            logClockTrouble(parts.time.get().watch().worthTelling());
+        }
+        if (parts.submissions != null) {
+            logRefusal(parts.submissions.worthTelling());
+        }
+        logThrown(parts.callers.thrown());
+        if (!otherClusterIsLogged && parts.inbox.otherCluster() != null) {
+            otherClusterIsLogged = true;
+            warn(parts.inbox.otherCluster());
+        }
+    }
+
+    private void logRefusal(Submissions.Refusal newest) {
+        if (newest != null && !newest.equals(refusal)) {
+            refusal = newest;
+            warn(newest.describe());
+        }
+    }
+
+    private void logAttendance() {
+        for (Attendance.Notice notice = parts.attendance.poll(); notice != null; notice = parts.attendance.poll()) {
+            if (notice.kind() == Attendance.Kind.BACK) {
+                log.info(notice.describe());
+            } else {
+                warn(notice.describe());
+            }
+        }
+    }
+
+    private void logSlowApply(Applier.Slow slow) {
+        if (slow != slowApply) {
+            slowApply = slow;
+            final String what = switch (slow.kind()) {
+                case APPLY -> "apply entry ";
+                case FREEZE -> "freeze its state after entry ";
+                case LOOK -> "run a caller's function of its state after entry ";
+                case RESTORE -> "restore its state of entry ";
+            } + slow.index();
+            final long ms = slow.tookNs() / 1_000_000;
+            if (slow.over()) {
+                warn("slow call of the state machine: it took " + ms + " ms to " + what
+                    + ". Later commands were delayed, heartbeats were not. Make the state machine faster"
+                    + (slow.kind() == ApplyCall.Kind.APPLY ? ", or the commands smaller" : ""));
+            } else {
+                warn("the state machine has taken " + ms + " ms to " + what + " and has not returned. Later commands"
+                    + " wait, heartbeats do not. A thread dump shows what it waits for");
+            }
+        }
+    }
+
+    /** The same trouble is logged again only after a snapshot has succeeded in between. */
+    private void logSnapshotTrouble(String trouble) {
+        if (trouble != null && !trouble.equals(snapshotTrouble)) {
+            warn(trouble);
+        }
+        snapshotTrouble = trouble;
+    }
+
+    private void logClockTrouble(String trouble) {
+        if (trouble == null && clockTrouble != null) {
+            log.info("the clocks agree again");
+        } else if (trouble != null && !trouble.equals(clockTrouble)) {
+            warn(trouble);
+        }
+        clockTrouble = trouble;
+    }
+
+    private void logQuorumTrouble(String trouble) {
+        if (trouble != null && !trouble.equals(quorumTrouble)) {
+            warn(trouble);
+            quorumTrouble = trouble;
+        }
+    }
+
+    private void logStateTrouble(String trouble) {
+        if (trouble != null && !trouble.equals(stateTrouble)) {
+            warn(trouble);
+            stateTrouble = trouble;
+        }
+    }
+
+    /** Where each answer makes a completion throw, one in ten seconds says it. */
+    private void logThrown(Throwable byCompletion) {
+        if (byCompletion != thrown && System.nanoTime() - logThrownNs >= 0) {
+            thrown = byCompletion;
+            logThrownNs = System.nanoTime() + THROWN_EVERY_NS;
+            log.warn("a completion threw " + Stop.oneLine(byCompletion) + ": its caller may not know what became of"
+                + " its command, the node goes on; fix the completion", byCompletion);
+        }
+    }
+
+    /**
+     * Logs a completion that blocks. Each look finds the loop in one: it is the same, or they leave time for nothing
+     * else. The watching thread only.
+     */
+    void lookAtCompletions(boolean inOne, NodeThread loop) {
+        final long nowNs = System.nanoTime();
+        // A long gap between two looks is a pause of the whole process.
+        inCompletionNs += Math.min(nowNs - lookedNs, LONG_COMPLETION_NS / 4);
+        lookedNs = nowNs;
+        if (!inOne) {
+            inCompletionNs = 0;
+            completionIsTold = false;
+        } else if (!completionIsTold && inCompletionNs >= LONG_COMPLETION_NS) {
+            completionIsTold = true;
+            try {
+                warn("a completion has kept the loop for a second, and heartbeats wait for it: it must not block. It is"
+                    + " at " + loop.place());
+            } catch (OutOfMemoryError e) {
+                // the loop finds it out as well, and says so
+            }
+        }
+    }
+
+    private void warn(String message) {
+        log.warn(message);
+    }
+}

@@ -1,0 +1,287 @@
+package io.balsa.raft.internal;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftEvent;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.core.Settings;
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.apply.Clocks;
+import io.balsa.raft.internal.apply.ClusterTime;
+import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.apply.TimedCall;
+import io.balsa.raft.internal.apply.TimedProposals;
+import io.balsa.raft.internal.call.CallMeters;
+import io.balsa.raft.internal.call.Callers;
+import io.balsa.raft.internal.call.Changes;
+import io.balsa.raft.internal.call.ForwardedChanges;
+import io.balsa.raft.internal.call.HandOvers;
+import io.balsa.raft.internal.call.PeerChanges;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.call.Reads;
+import io.balsa.raft.internal.call.Slots;
+import io.balsa.raft.internal.peer.Attendance;
+import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.peer.DeferredAppends;
+import io.balsa.raft.internal.peer.HandshakeReceiver;
+import io.balsa.raft.internal.peer.HandshakeTimers;
+import io.balsa.raft.internal.peer.Introduction;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.peer.PeerAddresses;
+import io.balsa.raft.internal.peer.PublishedLeadership;
+import io.balsa.raft.internal.peer.Registrar;
+import io.balsa.raft.internal.peer.Seats;
+import io.balsa.raft.internal.peer.Upgrades;
+import io.balsa.raft.internal.session.ForwardedEntries;
+import io.balsa.raft.internal.session.LeaderRoute;
+import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.internal.session.Submissions;
+import io.balsa.raft.internal.snapshot.SnapshotReceiver;
+import io.balsa.raft.internal.snapshot.SnapshotSender;
+import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.QuorumTrouble;
+import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateHash;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Timed;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.VoteStore;
+
+/**
+ * Recovers a member from its storage, builds its parts and connects them. The parts belong to the loop; other threads
+ * call only those methods that say so.
+ */
+public final class Wiring<R> {
+    /** A follower buffers this part of the heap at most; 256 MiB give it the full room with every collector. */
+    private static final int HEAP_SHARE = 14;
+
+    public final Proposals<R> proposals;
+    public final Reads reads;
+    public final Looks looks;
+    public final Changes changes;
+    public final HandOvers handOvers;
+    public final Snapshots snapshots;
+    public final Stages stages;
+    public final PublishedLeadership leadership;
+    public final Attendance attendance;
+    public final Inbox inbox;
+    /** Empty where the state machine is told no time. */
+    public final Optional<ClusterTime> time;
+
+    final RaftConfig config;
+    final Storage storage;
+    final Transport transport;
+    final RaftLog log;
+    final RaftCore core;
+    final Configurations configurations;
+    final NodeEffects effects;
+    final Links links;
+    final Outbox outbox;
+    final HandshakeTimers handshakeTimers;
+    final Registrar registrar;
+    final DeferredAppends deferred;
+    final StateChecks checks;
+    final QuorumTrouble trouble;
+    final SnapshotSender sender;
+    final SnapshotReceiver receiver;
+    final OffLoop offLoop;
+    final Slots slots;
+    final Callers callers;
+    final Applier<R> applier;
+    /** Both null where the state machine has no sessions. */
+    final Submissions submissions;
+    final ForwardedEntries forwarded;
+    final Drain drain;
+    final PeerChanges peerChanges;
+    final Baton baton = new Baton();
+    final NodeEvents events = new NodeEvents();
+    /** When the present cycle began; {@code DutyCycle} sets it. */
+    long nowNs;
+
+    /**
+     * Builds the parts in the order in which they need each other.
+     *
+     * @param votes      the storage's own, or a store in front of them
+     * @param applyClock read around each call of the state machine, to keep to the budget; null: no budget
+     * @param heapBytes  bounds what a follower buffers while its disk stalls
+     */
+    public Wiring(RaftConfig config, Storage storage, VoteStore votes, Transport transport,
+                  StateMachine<R> stateMachine, Executor offLoopExecutor, RandomGenerator random, long nowNs,
+                  LongSupplier applyClock, long heapBytes) {
+        Startup.requireFit(config, storage);
+        this.config = config;
+        this.storage = storage;
+        this.transport = transport;
+        this.nowNs = nowNs;
+        log = storage.log();
+        final Storage.Identity identity = storage.identity();
+        final int[] peerIds = config.members().stream().mapToInt(Integer::intValue)
+            .filter(id -> id != config.nodeId()).toArray();
+        final Settings settings = Startup.settings(config, identity, peerIds);
+        final boolean recovers = settings.rebuilt() && config.unsafeRecovery();
+        final Optional<Snapshot> newest = storage.snapshots().newest();
+        final Startup.RecoveredLog recovered = Startup.recoveredLog(log, newest);
+        configurations = Startup.configurations(config, storage, recovered.leadsToSnapshot());
+        if (!recovered.leadsToSnapshot()) {
+            newest.ifPresent(snapshot -> log.reset(snapshot.index(), snapshot.term()));
+        }
+        final Members members = newestMembers();
+
+        // The peers.
+        final Rows rows = new Rows(peerIds);
+        trouble = new QuorumTrouble(rows, this::voterRows, this::isMajority, identity.durability(), recovers,
+            2 * config.electionTimeout().toNanos());
+        links = new Links(rows, storage.boot(), config.heartbeatInterval().toNanos(), nowNs);
+        checks = new StateChecks(config.nodeId(), rows, config.stateHashEvery(), this::voterRows,
+            this::isMajority, events);
+        final Credentials credentials =
+            new Credentials(links, configurations, Math.min(storage.newestLevel(), Levels.newest()));
+        final PeerAddresses addresses = new PeerAddresses(transport, rows, config.nodeId());
+        outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
+            identity.storeId(), identity.voter(), config.advertise());
+        final long bufferBytes = Math.min(heapBytes / HEAP_SHARE, Credentials.MOST_BUFFERED);
+        outbox.greetWith(bufferBytes == Credentials.MOST_BUFFERED ? Credentials.HAS_SNAPSHOT_ROOM : 0);
+        deferred = new DeferredAppends(this::logIsBusy, bufferBytes, config.electionTimeout().toNanos());
+        attendance = new Attendance(links, transport, config.electionTimeout().toNanos());
+
+        // The state machine and its snapshots.
+        offLoop = new OffLoop(offLoopExecutor);
+        snapshots = new Snapshots(config, log, storage.snapshots(), offLoop.new Lane(), events);
+        final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;
+        stages = applyClock == null ? Stages.withoutClock() : new Stages(applyClock);
+        looks = new Looks(config.maxPending());
+        applier = new Applier<>(log, storage.snapshots(), snapshots, looks, stateMachine, checks, baton,
+            clock, config.applyBudget().toNanos(), config.heartbeatInterval().toNanos() / 2);
+        sender = new SnapshotSender(outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
+            links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
+        snapshots.nameMembersBy(configurations);
+        applier.takeLevelsFrom(index -> ((Members) configurations.at(index)).level());
+        snapshots.newest().ifPresent(applier::restore);
+
+        // The rules, and what carries out their decisions.
+        final long commitIndex = Startup.commitIndex(storage, recovered.terms(), newest);
+        applier.commitTo(commitIndex);
+        leadership = new PublishedLeadership(config, links, configurations, votes.currentTerm(), commitIndex);
+        effects = new NodeEffects(log, votes, links, outbox, config.windowBytes(), applier, checks,
+            sender, stages, credentials, addresses, members, events, attendance, leadership);
+        core = new RaftCore(settings, rows, configurations, votes.currentTerm(), votes.votedFor(),
+            recovered.terms(), commitIndex, effects, random, nowNs);
+        if (storage.isSecondFounding()) {
+            core.belonging().onSecondFounding();
+        }
+        if (Startup.foundedAlone(config, storage)) {
+            core.belonging().onFoundedAlone();
+        }
+        credentials.configured(members);
+        addresses.begin(members);
+
+        // What callers ask for.
+        slots = new Slots(config.maxPending());
+        callers = new Callers(slots, new CallMeters(clock));
+        Startup.requirePeers(config, members, transport);
+        reads = new Reads(core, configurations, links, outbox, callers,
+            config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());
+        final boolean isFounder = storage.upgradesByItself();
+        outbox.greetWith(isFounder ? Credentials.IS_FOUNDER : 0);
+        final Upgrades upgrades = new Upgrades(config, core, log, links, credentials, isFounder);
+        final String address = transport.addressOf(config.nodeId());
+        final Seats seats = new Seats(core, configurations, links, credentials, config.electionTimeout().toNanos());
+        registrar = new Registrar(core, configurations, links, credentials, seats, addresses,
+            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades);
+        time = applier.call() instanceof TimedCall<R> call
+            ? Optional.of(new ClusterTime(core, configurations, upgrades, log, applier, call,
+                new Clocks(core, links, outbox, (Timed) stateMachine, () -> this.nowNs, config),
+                () -> applyClock == null ? this.nowNs : Math.max(this.nowNs, applyClock.getAsLong()), config))
+            : Optional.empty();
+        final BufferGrowth growth =
+            new BufferGrowth(storage.groupName() + "-" + config.nodeId(), "the ring of proposals", () -> this.nowNs);
+        proposals = time.isPresent()
+            ? new TimedProposals<>(config, core, log, reads, slots, callers, stages, growth, time.get())
+            : new Proposals<>(config, core, log, reads, slots, callers, stages, growth);
+        applier.answerTo(proposals);
+        if (stateMachine instanceof SessionMachine<R> sessions) {
+            forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages, credentials,
+                outbox, sessions::isInUse);
+            outbox.greetWith(Credentials.HAS_SESSIONS);
+            submissions = new Submissions(config, new LeaderRoute(core, links, credentials, outbox, forwarded),
+                sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
+                callers.meters(), stages);
+            applier.answerTo(submissions);
+            forwarded.tellRefusalsTo(submissions::refused);
+        } else {
+            forwarded = null;
+            submissions = null;
+        }
+        effects.answerTo(proposals, reads);
+        handOvers = new HandOvers(core);
+        final ForwardedChanges passedOn =
+            new ForwardedChanges(core, links, credentials, outbox, config.heartbeatInterval().toNanos());
+        changes =
+            new Changes(core, configurations, registrar, upgrades, transport, log.maxCommandLength(), reads, passedOn);
+        drain = new Drain(proposals, submissions, changes);
+        peerChanges = new PeerChanges(core, links, outbox, changes);
+
+        // What peers send.
+        receiver = new SnapshotReceiver(core, outbox, links, storage.snapshots(), snapshots, applier::catchUpTo,
+            offLoop.new Lane(), Members.founding(config.members()));
+        inbox =
+            new Inbox(core, log, links, outbox, checks, trouble, receiver, sender, reads, time, storage, credentials,
+                new HandshakeReceiver(core, links, outbox, trouble, storage, credentials, seats, addresses,
+                    configurations),
+                forwarded, deferred, leadership, passedOn, peerChanges);
+        outbox.introduceItself(
+            new Introduction(core, configurations, credentials, seats, addresses, identity, recovers, address),
+            core::persistedIndex);
+        handshakeTimers = new HandshakeTimers(core, configurations, links, outbox, trouble, addresses, transport,
+            config.electionTimeout().toNanos());
+    }
+
+    /** Names the receiver of events, before the first cycle. It is called on the loop. */
+    public void publishTo(Consumer<RaftEvent> listener) {
+        events.begin(listener, core.currentTerm(), nowNs);
+    }
+
+    /** Returns the submissions, for a caller that needs them. Any thread. */
+    public Submissions submissions() {
+        if (submissions == null) {
+            throw new IllegalStateException("this node's state machine has no sessions: start all members with"
+                + " ExactlyOnce.of(machine, codec), or call propose at the leader");
+        }
+        return submissions;
+    }
+
+    Members newestMembers() {
+        return (Members) configurations.newest();
+    }
+
+    private boolean logIsBusy(int commandBytes) {
+        return log.roomFor(commandBytes) == RaftLog.Room.BUSY;
+    }
+
+    private long voterRows() {
+        return core.voterRows();
+    }
+
+    private boolean isMajority(long rows) {
+        return core.isMajority(rows); // which is made after those that ask it
+    }
+}

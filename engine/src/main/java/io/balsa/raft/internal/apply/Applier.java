@@ -1,0 +1,338 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.LongToIntFunction;
+
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.session.Submissions;
+import io.balsa.raft.internal.snapshot.Snapshots;
+import io.balsa.raft.internal.status.FlightEvents;
+import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
+
+/**
+ * Shows committed commands to the state machine, in order, each once, and the results to whoever waits. Inline, as the
+ * last thing of a duty cycle: a result that comes at once needs no other thread. A call that lasts may lose the loop to
+ * another thread, see {@link Baton}; nothing is applied then until it is back.
+ */
+public final class Applier<R> {
+    /** {@link #doWork}: the calling thread has lost the loop and must not touch the node any more. */
+    public static final int LOOP_IS_GONE = -1;
+
+    /** What an entry counts for beside its command, as it travels: term, kind and length. */
+    public static final int ENTRY_BYTES = 13;
+
+    /** A call that lasts for so many times what is slow may never return, and is told of before. */
+    private static final int STUCK = 100;
+    /** While the process runs, no call escapes the watching thread for so many times what is slow. */
+    private static final int UNSEEN = 4;
+
+    private final RaftLog log;
+    private final Snapshots snapshots;
+    private final Looks looks;
+    private final StateChecks checks;
+    private final Baton baton;
+    private final LongSupplier clock;
+    private final long budgetNs;
+    private final long slowNs;
+    private final CommittedEntries entries = new CommittedEntries();
+    private final ApplyCall<R> call;
+
+    private Proposals<R> proposals;
+    /** Null where the state machine has no sessions. */
+    private Submissions submissions;
+    private LongToIntFunction levelAt = index -> Levels.FIRST;
+    private long commitIndex;
+    private long appliedIndex;
+    private long appliedTerm;
+    private Snapshot toRestore;
+    private long checkIndex;
+    private long slowCalls;
+    private long slowestNs;
+    private volatile Slow worthTelling;
+
+    /**
+     * A call that kept the loop waiting. A restore may: until it is over there is nothing else to apply to.
+     *
+     * @param over false while it goes on
+     */
+    public record Slow(ApplyCall.Kind kind, long index, long tookNs, boolean over) {
+    }
+
+    /** @param clock tells whoever applies how long it took */
+    public Applier(RaftLog log, SnapshotStore store, Snapshots snapshots, Looks looks, StateMachine<R> stateMachine,
+                   StateChecks checks, Baton baton, LongSupplier clock, long budgetNs, long slowNs) {
+        this.log = log;
+        this.snapshots = snapshots;
+        this.looks = looks;
+        this.checks = checks;
+        this.baton = baton;
+        this.clock = clock;
+        this.budgetNs = budgetNs;
+        this.slowNs = slowNs;
+        call = stateMachine instanceof Timed ? new TimedCall<>(stateMachine, store, clock)
+            : new ApplyCall<>(stateMachine, store, clock);
+        checkIndex = checks.nextAfter(appliedIndex);
+    }
+
+    public void answerTo(Proposals<R> waiting) {
+        proposals = waiting;
+    }
+
+    public void answerTo(Submissions waiting) {
+        submissions = waiting;
+    }
+
+    /** Names the source of the group's level as of an index. */
+    public void takeLevelsFrom(LongToIntFunction levels) {
+        levelAt = levels;
+    }
+
+    public void commitTo(long index) {
+        commitIndex = index;
+    }
+
+    /** The state machine is to take its state from here before it sees another command: from what is durable. */
+    public void restore(Snapshot snapshot) {
+        toRestore = snapshot;
+        commitIndex = Math.max(commitIndex, snapshot.index());
+    }
+
+    /** Restores from an installed snapshot, unless the log has taken the state that far meanwhile. */
+    public void catchUpTo(Snapshot snapshot) {
+        if (appliedIndex < snapshot.index()) {
+            restore(snapshot);
+        }
+    }
+
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** The term of that entry. */
+    public long appliedTerm() {
+        return appliedTerm;
+    }
+
+    /** Whether a call goes on without the loop: {@link #call} is its own until it is back. */
+    boolean isAway() {
+        return baton.isAway();
+    }
+
+    public ApplyCall<R> call() {
+        return call;
+    }
+
+    /**
+     * Applies what is committed until the cycle's budget is spent, at least one entry.
+     *
+     * @return how much was done, or {@link #LOOP_IS_GONE}
+     */
+    public int doWork() {
+        int done = 0;
+        if (baton.isAway()) {
+            if (!baton.isBack()) {
+                lookWhetherItIsStuck();
+                return 0;
+            }
+            baton.pickUp();
+            finish(true);
+            done++;
+        }
+        if (hasWork()) {
+            final long deadlineNs = clock.getAsLong() + budgetNs;
+            do {
+                if (!callNext()) {
+                    return LOOP_IS_GONE;
+                }
+                done++;
+            } while (hasWork() && call.endedNs - deadlineNs < 0);
+        }
+        return done;
+    }
+
+    private boolean hasWork() {
+        return appliedIndex < commitIndex || snapshots.isDue() || looks.areWaiting();
+    }
+
+    /** Returns false when the loop is gone: then this was the last it may do. */
+    private boolean callNext() {
+        if (toRestore != null) {
+            call.prepareRestore(toRestore);
+            call.level = levelAt.applyAsInt(toRestore.index());
+            return runCall();
+        }
+        if (snapshots.isDue()) {
+            call.prepareFreeze(appliedIndex, appliedTerm);
+            return runCall();
+        }
+        final Look<?> look = looks.next(appliedIndex < commitIndex);
+        if (look != null) {
+            call.prepareLook(look, appliedIndex, appliedTerm);
+            return runCall();
+        }
+        return appliedIndex == commitIndex || applyNext();
+    }
+
+    private boolean applyNext() {
+        if (!entries.goTo(appliedIndex + 1)) {
+            entries.read(log, appliedIndex + 1, commitIndex);
+        }
+        if (entries.kind() == RaftLog.CONFIGURATION) {
+            call.level = levelAt.applyAsInt(appliedIndex + 1);
+        }
+        final boolean digestIsDue = appliedIndex + 1 == checkIndex;
+        if (!entries.isCommand() && !digestIsDue && !call.isFor(entries.kind())) {
+            advanceTo(appliedIndex + 1);
+            return true;
+        }
+        call.prepare(appliedIndex + 1, entries, digestIsDue);
+        return runCall();
+    }
+
+    private boolean runCall() {
+        baton.enter();
+        call.run(entries);
+        if (!baton.keeps()) {
+            baton.leave();
+            return false;
+        }
+        finish(!baton.isWatched());
+        return true;
+    }
+
+    /** Takes a call's result. One that was not {@code seen} to last may have stood still with the whole process. */
+    private void finish(boolean seen) {
+        final long tookNs = call.endedNs - call.startedNs;
+        if (tookNs > slowNs && (seen || tookNs / UNSEEN <= slowNs) && call.kind != ApplyCall.Kind.RESTORE) {
+            countSlow(tookNs, seen);
+        }
+        switch (call.kind) {
+            case APPLY -> finishApply();
+            case FREEZE -> finishFreeze();
+            case RESTORE -> finishRestore();
+            case LOOK -> finishLook();
+        }
+    }
+
+    private void finishApply() {
+        if (call.failure != null) {
+            final String cure = call.failure instanceof OutOfMemoryError ? "give it more heap (-Xmx)"
+                : "fix the state machine";
+            throw new RaftException("the state machine threw at entry " + call.index + " of term " + call.term + " ("
+                + Stop.oneLine(call.failure) + "): this node stops there, since skipping an entry would make it"
+                + " diverge; " + (call.failedCommand.isEmpty() ? "" : "the command is " + call.failedCommand + "; ")
+                + cure + " and start it again", call.failure);
+        }
+        advanceTo(call.index);
+        if (call.digestsState) { // before anybody is answered: a node that finds itself astray serves nothing more
+            checkIndex = checks.nextAfter(appliedIndex);
+            checks.computed(appliedIndex, call.stateHash);
+        }
+        if (call.appliesCommand) {
+            proposals.applied(appliedIndex, call.reply);
+        } else if (call.answer != null) {
+            submissions.applied(appliedIndex, call.answer);
+        }
+    }
+
+    /** To the entry that {@link #entries} is at. */
+    private void advanceTo(long index) {
+        appliedIndex = index;
+        appliedTerm = entries.term();
+        snapshots.applied(ENTRY_BYTES + entries.length());
+    }
+
+    private void finishFreeze() {
+        if (call.failure != null) {
+            throw new RaftException("the state machine threw in freeze after entry " + call.index
+                + " (" + Stop.oneLine(call.failure) + "): this node stops, since its state may be inconsistent; fix the"
+                + " state machine and start it again", call.failure);
+        }
+        snapshots.frozen(call.index, call.term, call.stateHash, call.view);
+        call.view = Optional.empty(); // or it would keep the whole state alive
+    }
+
+    private void finishRestore() {
+        if (call.failure instanceof RaftException said) {
+            throw said;
+        }
+        if (call.failure instanceof OutOfMemoryError) {
+            throw new RaftException("the state after entry " + call.index + " does not fit into memory: this node stops"
+                + "; give it more heap (-Xmx): until the new state is whole the old one is kept as well", call.failure);
+        }
+        if (call.failure != null || call.contradictsSnapshot) {
+            throw new RaftException("the state after entry " + call.index + " could not be restored from its snapshot ("
+                + (call.failure == null ? "its digest is " + Long.toHexString(call.stateHash) + ", not "
+                    + Long.toHexString(call.expectedHash()) : Stop.oneLine(call.failure))
+                + "): this node stops; run the version of the state machine that wrote it, or "
+                + (call.failure == null ? "raise stateHashVersion if stateHash was changed, or else make restore bring"
+                    + " back all that the digest covers" : "start this node with BalsaNode.rebuild(true)"),
+                call.failure);
+        }
+        snapshots.meters().restored(call.snapshot, call.endedNs - call.startedNs);
+        if (toRestore != null && toRestore.index() == call.index) { // else another one has come meanwhile
+            toRestore = null;
+        }
+        appliedIndex = call.index;
+        appliedTerm = call.term;
+        checkIndex = checks.nextAfter(appliedIndex);
+        if (submissions != null) {
+            submissions.restored();
+        }
+    }
+
+    private void finishLook() {
+        final Look<?> look = call.look;
+        call.look = null; // or it would keep what the function returned
+        looks.finished();
+        look.finish(call.index, call.failure);
+    }
+
+    private void countSlow(long tookNs, boolean seen) {
+        if (FlightEvents.areWanted()) {
+            FlightEvents.SlowApply.report(call.kind.name(), call.index, tookNs);
+        }
+        slowCalls++;
+        slowestNs = Math.max(slowestNs, tookNs);
+        if (seen && (worthTelling == null || tookNs > 2 * worthTelling.tookNs())) {
+            worthTelling = new Slow(call.kind, call.index, tookNs, true);
+        }
+    }
+
+    private void lookWhetherItIsStuck() {
+        final long soFarNs = clock.getAsLong() - call.startedNs;
+        if (soFarNs > STUCK * slowNs && call.kind != ApplyCall.Kind.RESTORE
+            && (worthTelling == null || worthTelling.over())) {
+            worthTelling = new Slow(call.kind, call.index, soFarNs, false);
+        }
+    }
+
+    /** The first slow call, later each that took more than twice as long as the one told of; null: none. Any thread. */
+    public Slow worthTelling() {
+        return worthTelling;
+    }
+
+    /** The entry that the state machine is at while the loop goes on without it, or 0. */
+    public long heldUpAt() {
+        return baton.isAway() && !baton.isBack() ? call.index : 0;
+    }
+
+    /** How often and how long the state machine kept the loop waiting, the call under way included. */
+    public RaftStatus.SlowApplies status() {
+        final boolean counts = baton.isAway() && call.kind != ApplyCall.Kind.RESTORE;
+        final long soFarNs = counts ? clock.getAsLong() - call.startedNs : 0;
+        return new RaftStatus.SlowApplies(slowCalls + (soFarNs > slowNs ? 1 : 0),
+            Math.max(slowestNs, soFarNs) / 1_000_000);
+    }
+}

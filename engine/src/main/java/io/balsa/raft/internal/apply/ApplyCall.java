@@ -1,0 +1,208 @@
+package io.balsa.raft.internal.apply;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.internal.snapshot.StateStreams;
+import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.StateMachine;
+
+/**
+ * One call of the state machine, with a command, for a view of its state, with a snapshot to take its state from, or
+ * for a caller's function of its state, and what came of it. While it runs it belongs to the thread that makes it, and
+ * is all that this thread may touch; before and after it belongs to the owner of the loop. See {@link Baton}.
+ */
+public class ApplyCall<R> {
+    /** What the state machine is called for. */
+    public enum Kind { APPLY, FREEZE, RESTORE, LOOK }
+
+    private static final System.Logger LOGGER = GuardedLogger.of(StateMachine.class);
+
+    private final StateMachine<R> stateMachine;
+    private final SnapshotStore snapshots;
+    private final LongSupplier clock;
+    private final StateDigests digests;
+    private final SessionEntry sessionEntry = new SessionEntry();
+    private int toldLevel;
+
+    Kind kind = Kind.APPLY;
+    long index;
+    long term;
+    /** The level as of {@link #index}. */
+    int level = Levels.FIRST;
+    boolean appliesCommand;
+    boolean digestsState;
+    long startedNs;
+    SnapshotStore.Snapshot snapshot;
+    Look<?> look;
+
+    R reply;
+    /** Null unless the entry was a session's. */
+    SessionMachine.Answer answer;
+    long stateHash;
+    boolean contradictsSnapshot;
+    Optional<StateMachine.View> view = Optional.empty();
+    Throwable failure;
+    /** Identifies the command of an entry that failed; empty for other entries. */
+    String failedCommand = "";
+    long endedNs;
+
+    ApplyCall(StateMachine<R> stateMachine, SnapshotStore snapshots, LongSupplier clock) {
+        this.stateMachine = stateMachine;
+        this.snapshots = snapshots;
+        this.clock = clock;
+        digests = new StateDigests(stateMachine);
+    }
+
+    void prepare(long entryIndex, CommittedEntries entries, boolean digestIsDue) {
+        kind = Kind.APPLY;
+        index = entryIndex;
+        term = entries.term();
+        appliesCommand = entries.isCommand();
+        digestsState = digestIsDue;
+        reply = null;
+        answer = null;
+        failure = null;
+        startedNs = clock.getAsLong();
+    }
+
+    void prepareFreeze(long appliedIndex, long appliedTerm) {
+        kind = Kind.FREEZE;
+        index = appliedIndex;
+        term = appliedTerm;
+        failure = null;
+        startedNs = clock.getAsLong();
+    }
+
+    void prepareRestore(SnapshotStore.Snapshot from) {
+        kind = Kind.RESTORE;
+        index = from.index();
+        term = from.term();
+        snapshot = from;
+        failure = null;
+        startedNs = clock.getAsLong();
+    }
+
+    void prepareLook(Look<?> atState, long appliedIndex, long appliedTerm) {
+        kind = Kind.LOOK;
+        index = appliedIndex;
+        term = appliedTerm;
+        look = atState;
+        failure = null;
+        startedNs = clock.getAsLong();
+    }
+
+    /** What the snapshot's state should be digested to. */
+    long expectedHash() {
+        return snapshot.stateHash();
+    }
+
+    /** Whatever is thrown is kept: only the owner of the loop can act upon it. */
+    void run(CommittedEntries entries) {
+        NodeThread.enterUserCode();
+        try {
+            if (toldLevel != level) {
+                toldLevel = level;
+                stateMachine.onLevel(level);
+            }
+            switch (kind) {
+                case APPLY -> {
+                    apply(entries);
+                    seeState();
+                }
+                case FREEZE -> {
+                    stateHash = digests.stored(level);
+                    view = stateMachine.freeze();
+                }
+                case RESTORE -> {
+                    restore();
+                    seeState();
+                }
+                case LOOK -> look.run();
+            }
+        } catch (Throwable e) {
+            failure = e;
+            failedCommand = kind == Kind.APPLY ? describe(entries) : "";
+        }
+        NodeThread.leaveUserCode();
+        endedNs = clock.getAsLong();
+    }
+
+    private void restore() throws IOException {
+        final Optional<String> losses;
+        try (InputStream state = snapshots.open(snapshot)) {
+            losses = stateMachine.restoreWithLosses(StateStreams.reading(state));
+        }
+        stateHash = digests.compared(level);
+        contradictsSnapshot = digests.contradicts(stateHash, expectedHash());
+        if (contradictsSnapshot && losses.isPresent()) {
+            contradictsSnapshot = false;
+            LOGGER.log(System.Logger.Level.WARNING, losses.get() + ": the state after entry " + index + " differs from"
+                + " the one that was stored (its digest is " + Long.toHexString(stateHash) + ", not "
+                + Long.toHexString(expectedHash()) + "), and this node goes on with it; check the state, since a fault"
+                + " in restore would look the same");
+        }
+    }
+
+    private String describe(CommittedEntries entries) {
+        final int header = appliesCommand ? 0 : SessionEntry.COMMAND_HEADER;
+        if (!appliesCommand && (entries.kind() != RaftLog.SESSION || entries.length() < header)) {
+            return "";
+        }
+        final int length = entries.length() - header;
+        try {
+            return Stop.oneLine(stateMachine.describe(entries.buffer(), entries.offset() + header, length));
+        } catch (Throwable e) { // the first failure is the one to report
+            return length + " bytes";
+        }
+    }
+
+    /** Whether the state machine is to be shown entries of this kind, commands apart. */
+    boolean isFor(byte entryKind) {
+        return entryKind == RaftLog.SESSION;
+    }
+
+    /** Shows the machine an entry that is no command. */
+    void applyOther(CommittedEntries entries) {
+        // it concerns the engine alone
+    }
+
+    /** The state may have changed. */
+    void seeState() {
+        // nobody asks
+    }
+
+    private void applyInSession(SessionEntry entry) {
+        if (!entry.isWellFormed()) {
+            return; // on all members alike
+        }
+        if (!(stateMachine instanceof SessionMachine<R> sessions)) {
+            throw new IllegalStateException("the group uses sessions and this state machine has none: wrap it in"
+                + " ExactlyOnce.of, as the other members do");
+        }
+        answer = sessions.apply(index, term, entry);
+    }
+
+    private void apply(CommittedEntries entries) {
+        if (appliesCommand) {
+            reply = stateMachine.apply(index, term, entries.buffer(), entries.offset(), entries.length());
+        } else if (entries.kind() == RaftLog.SESSION) {
+            applyInSession(sessionEntry.wrap(entries.buffer(), entries.offset(), entries.length()));
+        } else {
+            applyOther(entries);
+        }
+        if (digestsState) {
+            stateHash = digests.compared(level);
+        }
+    }
+}

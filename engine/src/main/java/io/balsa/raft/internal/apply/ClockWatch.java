@@ -1,0 +1,96 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.internal.peer.Links;
+
+/** Compares a leader's wall clock with those of its followers and with the group's date, for metrics and warnings. */
+public final class ClockWatch {
+    /** A difference is told of above the first, and is over below the second. */
+    private static final long WRONG_MS = 1_000;
+    private static final long RIGHT_MS = 500;
+
+    private final Links links;
+    private final Clocks clocks;
+    private final String cureOfTimeAhead;
+    /** One bit for each row whose clock differs. */
+    private long wrongRows;
+    private boolean dateIsWrong;
+    private long dateAheadMs = Clocks.UNKNOWN;
+    private volatile String worthTelling;
+
+    ClockWatch(Clocks clocks, boolean countsLifetimes) {
+        cureOfTimeAhead = countsLifetimes ? "upgrade the group (member upgrade)"
+            : "timers wait until the clocks reach it, unless the state machine counts lifetimes (Timed)";
+        links = clocks.links();
+        this.clocks = clocks;
+    }
+
+    /** @param dateAheadMs how far the group's date is ahead of this node's clock, or {@link Clocks#UNKNOWN} */
+    void look(long dateAheadMs) {
+        this.dateAheadMs = dateAheadMs;
+        long rows = 0;
+        for (int row = 0; row < links.rows().count(); row++) {
+            rows |= !links.isFree(row) && isWrong(clocks.aheadMs(row), (wrongRows & 1L << row) != 0) ? 1L << row : 0;
+        }
+        final boolean isWrong = isWrong(dateAheadMs, dateIsWrong);
+        final boolean isNews = (rows & ~wrongRows) != 0 || (isWrong && !dateIsWrong);
+        wrongRows = rows;
+        dateIsWrong = isWrong;
+        if (isNews) {
+            worthTelling = describe();
+        } else if (rows == 0 && !isWrong) {
+            worthTelling = null;
+        }
+    }
+
+    private static boolean isWrong(long aheadMs, boolean wasWrong) {
+        return aheadMs == Clocks.UNKNOWN ? wasWrong : Math.abs(aheadMs) > (wasWrong ? RIGHT_MS : WRONG_MS);
+    }
+
+    private String describe() {
+        final StringJoiner facts = new StringJoiner(", ", "clocks disagree: compared with this node's clock, ", "");
+        offsets().forEach((id, aheadMs) -> {
+            if (Math.abs(aheadMs) > RIGHT_MS) {
+                facts.add("that of node " + id + " is " + words(aheadMs));
+            }
+        });
+        if (dateIsWrong && dateAheadMs != Clocks.UNKNOWN) {
+            facts.add("cluster time is " + words(dateAheadMs));
+        }
+        return facts + ". Dates follow the majority. Synchronise the clocks of all hosts; if cluster time stays ahead"
+            + " then, " + cureOfTimeAhead;
+    }
+
+    private static String words(long aheadMs) {
+        return Math.abs(aheadMs) + (aheadMs > 0 ? " ms ahead" : " ms behind");
+    }
+
+    private Map<Integer, Long> offsets() {
+        final SortedMap<Integer, Long> offsets = new TreeMap<>();
+        for (int row = 0; row < links.rows().count(); row++) {
+            final long aheadMs = links.isFree(row) ? Clocks.UNKNOWN : clocks.aheadMs(row);
+            if (aheadMs != Clocks.UNKNOWN) {
+                offsets.put(links.id(row), aheadMs);
+            }
+        }
+        return Collections.unmodifiableMap(offsets);
+    }
+
+    /** Returns the differences; only those of a leader mean anything. */
+    public RaftMetrics.ClockOffsets read() {
+        return new RaftMetrics.ClockOffsets(
+            dateAheadMs == Clocks.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(dateAheadMs), offsets());
+    }
+
+    /** Returns what was found wrong last, or null while all is right. Any thread. */
+    public String worthTelling() {
+        return worthTelling;
+    }
+}

@@ -1,0 +1,257 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.function.LongSupplier;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.call.AppendCheck;
+import io.balsa.raft.internal.peer.FieldRanges;
+import io.balsa.raft.internal.peer.Upgrades;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Timed;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Writes the time that all members agree on into the leader's log, before commands and for timers: see {@link Timed}.
+ * For a machine that counts lifetimes, from {@link Levels#MONOTONIC_TIME} on, it writes how much has elapsed. Otherwise
+ * it writes the time of {@link Clocks}, if that is later than what was written before.
+ *
+ * <p>A new leader writes none before the entry that opens its term is applied: only then it has seen all times that its
+ * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. It
+ * counts from the moment at which it applied their last entry, so no span of time is counted twice.
+ */
+public final class ClusterTime {
+    private static final long NS_PER_MS = 1_000_000;
+    /** While a timer runs, the time is written after so many election timeouts at the latest: a restart loses that. */
+    private static final int TIMEOUTS_UNWRITTEN = 10;
+
+    private final RaftCore core;
+    private final Configurations configurations;
+    private final Upgrades upgrades;
+    private final RaftLog log;
+    private final Applier<?> applier;
+    private final TimedCall<?> call;
+    private final Clocks clocks;
+    private final ClockWatch watch;
+    /** Read anew for each command: the process may have been paused since its cycle began. */
+    private final LongSupplier monotonicNs;
+    private final long patienceNs;
+    private final long heartbeatNs;
+    private final UnsafeBuffer entry = new UnsafeBuffer(new byte[FieldRanges.ELAPSED_TIME_BYTES]);
+    /** The last time that was written; of elapsed times, only that there is one. */
+    private long writtenMs;
+    private long writtenIndex;
+    private long writtenTerm;
+    /** How far the agreed time was ahead of the monotonic clock at the last entry of this term. */
+    private long writtenAheadMs = Clocks.UNKNOWN;
+    /** Up to when the log accounts for the time. */
+    private long countedNs;
+    /** The machine's last change, and a moment after it. */
+    private long seenChanges = -1;
+    private long seenNs;
+    private long reviewNs;
+    private boolean isOverdue;
+    /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
+    private long waitTerm;
+    private long waitNs;
+
+    public ClusterTime(RaftCore core, Configurations configurations, Upgrades upgrades, RaftLog log,
+                       Applier<?> applier, TimedCall<?> call, Clocks clocks, LongSupplier monotonicNs,
+                       RaftConfig config) {
+        this.core = core;
+        this.configurations = configurations;
+        this.upgrades = upgrades;
+        this.log = log;
+        this.applier = applier;
+        this.call = call;
+        this.clocks = clocks;
+        this.monotonicNs = monotonicNs;
+        watch = new ClockWatch(clocks, call.countsLifetimes);
+        patienceNs = config.electionTimeout().toNanos();
+        heartbeatNs = config.heartbeatInterval().toNanos();
+        reviewNs = clocks.nowNs();
+    }
+
+    /** A follower tells what its clock shows. */
+    public void onClock(int row, long millis) {
+        clocks.onClock(row, millis);
+    }
+
+    public ClockWatch watch() {
+        return watch;
+    }
+
+    /**
+     * Writes the time if a timer is due. Called in every cycle before commands are taken.
+     *
+     * @return how many entries were written
+     */
+    int look() {
+        seeChanges();
+        final boolean tellsTime = core.role() == Role.LEADER && !lacksLevel() && knowsLastTime();
+        call.tellLag(!isMonotonic() && (!tellsTime || clocks.lags(writtenMs)));
+        if (core.role() != Role.LEADER) {
+            clocks.tellLeader();
+            return 0;
+        }
+        if (clocks.nowNs() - reviewNs >= 0) {
+            review(tellsTime);
+        }
+        if (!tellsTime || !hasTimer() || !core.takesCommands()) {
+            return 0;
+        }
+        final long agreedMs = clocks.agreedMs();
+        if (!counts()) {
+            return (isOverdue || call.wakeAt <= agreedMs) && agreedMs > writtenMs && write(agreedMs) ? 1 : 0;
+        }
+        return (isOverdue || call.wakeAt - call.now <= elapsedMs()) && elapsedMs() > 0 && write(agreedMs) ? 1 : 0;
+    }
+
+    /** Compares the clocks, and finds out whether timers need an entry although none seems due. */
+    private void review(boolean tellsTime) {
+        reviewNs = clocks.nowNs() + heartbeatNs;
+        final long agreedMs = clocks.agreedMs();
+        isOverdue = tellsTime
+            && (monotonicNs.getAsLong() - countedNs >= TIMEOUTS_UNWRITTEN * patienceNs || dateHasLeapt(agreedMs));
+        if (!tellsTime || agreedMs == Clocks.UNKNOWN || applier.isAway()) {
+            watch.look(Clocks.UNKNOWN);
+        } else if (!counts()) {
+            watch.look(Math.max(writtenMs, agreedMs) - clocks.ownMs());
+        } else {
+            final long latestMs = clocks.latestMs();
+            watch.look(latestMs == Clocks.UNBOUNDED ? Clocks.UNKNOWN
+                : TimeEntry.dateAfter(call.date, elapsedMs(), agreedMs, latestMs) - clocks.ownMs());
+        }
+    }
+
+    /**
+     * Writes the time for the commands that the leader is about to append, if it has moved.
+     *
+     * @return false if they are to wait
+     */
+    boolean precedeCommands() {
+        if (lacksLevel()) {
+            return hasWaitedEnough() || !upgrades.isJustFounded();
+        }
+        if (!knowsLastTime()) {
+            return core.lastTerm() != core.currentTerm(); // without no-ops, a command has to open the term
+        }
+        final long agreedMs = clocks.agreedMs();
+        if (!clocks.mayLag(agreedMs)) {
+            waitTerm = 0;
+        } else if (!hasWaitedEnough()) {
+            return false;
+        }
+        if (!counts()) {
+            countedNs = monotonicNs.getAsLong(); // an upgrade counts from the last command
+            return agreedMs <= writtenMs || write(agreedMs);
+        }
+        return elapsedMs() > 0 ? write(agreedMs) : !dateHasLeapt(agreedMs);
+    }
+
+    /** Tells whether the time that {@link #precedeCommands} wrote is too old for another command. */
+    boolean hasMoved() {
+        return writtenTerm == core.currentTerm() && counts() && elapsedMs() > 0;
+    }
+
+    private long elapsedMs() {
+        return (monotonicNs.getAsLong() - countedNs) / NS_PER_MS;
+    }
+
+    /** Tells whether the clocks are well ahead of the date in the log, as after a restart or a step. */
+    private boolean dateHasLeapt(long agreedMs) {
+        return counts() && agreedMs != Clocks.UNKNOWN
+            && (writtenAheadMs == Clocks.UNKNOWN || aheadMs(agreedMs) - writtenAheadMs > patienceNs / NS_PER_MS);
+    }
+
+    private long aheadMs(long agreedMs) {
+        return agreedMs == Clocks.UNKNOWN ? Clocks.UNKNOWN : agreedMs - clocks.nowNs() / NS_PER_MS;
+    }
+
+    /** Bounds the wait for other members: those whose state machine wants no time never tell their clocks. */
+    private boolean hasWaitedEnough() {
+        if (waitTerm != core.currentTerm()) {
+            waitTerm = core.currentTerm();
+            waitNs = clocks.nowNs();
+        }
+        return clocks.nowNs() - waitNs >= patienceNs;
+    }
+
+    private boolean lacksLevel() {
+        return ((Members) configurations.newest()).level() < Levels.SESSIONS;
+    }
+
+    /** An entry behind the one that raises the level is committed only with it. */
+    private boolean isMonotonic() {
+        return call.countsLifetimes && ((Members) configurations.newest()).level() >= Levels.MONOTONIC_TIME;
+    }
+
+    /** Tells whether the monotonic clock moves the time. The first time of all comes from the wall clocks. */
+    private boolean counts() {
+        return writtenMs > 0 && isMonotonic();
+    }
+
+    private void seeChanges() {
+        if (!applier.isAway() && seenChanges != call.changes) {
+            seenChanges = call.changes;
+            seenNs = monotonicNs.getAsLong();
+        }
+    }
+
+    private boolean knowsLastTime() {
+        if (writtenTerm != core.currentTerm()) {
+            if (applier.isAway() || applier.appliedTerm() != core.currentTerm()) {
+                return false;
+            }
+            seeChanges();
+            writtenTerm = core.currentTerm();
+            writtenMs = call.now;
+            writtenIndex = 0;
+            writtenAheadMs = Clocks.UNKNOWN;
+            countedNs = seenNs;
+        }
+        return true;
+    }
+
+    /** Returns false if the log has no room now. */
+    private boolean write(long agreedMs) {
+        if (log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
+            return false;
+        }
+        final long elapsedMs = counts() ? elapsedMs() : 0;
+        countedNs = counts() ? countedNs + elapsedMs * NS_PER_MS : monotonicNs.getAsLong();
+        final int length = isMonotonic() ? TimeEntry.putElapsed(entry, elapsedMs, agreedMs, clocks.latestMs())
+            : TimeEntry.putAbsolute(entry, agreedMs);
+        writtenMs = Math.max(writtenMs, agreedMs);
+        writtenAheadMs = isMonotonic() ? aheadMs(agreedMs) : Clocks.UNKNOWN;
+        isOverdue = false;
+        writtenIndex = core.propose();
+        AppendCheck.requireAt(writtenIndex, log.append(core.currentTerm(), RaftLog.TIME, entry, 0, length));
+        return true;
+    }
+
+    /** A timer whose time was written down, but is not applied yet, still stands in the machine's state. */
+    private boolean hasTimer() {
+        return !applier.isAway() && call.wakeAt != Timed.NEVER
+            && (writtenTerm != core.currentTerm() || writtenIndex <= applier.appliedIndex());
+    }
+
+    /** When {@link #look} has something to do although nothing has come. */
+    long dueNs() {
+        if (core.role() != Role.LEADER) {
+            return clocks.readingDueNs();
+        }
+        if (!hasTimer() || lacksLevel()) {
+            return Long.MAX_VALUE;
+        }
+        if (writtenTerm != core.currentTerm() || !counts()) {
+            return Math.min(reviewNs, clocks.dueNs(isOverdue ? writtenMs + 1 : call.wakeAt));
+        }
+        final long leftMs = isOverdue ? 1 : Math.clamp(call.wakeAt - call.now, 1, Integer.MAX_VALUE);
+        return Math.min(reviewNs, countedNs + leftMs * NS_PER_MS);
+    }
+}

@@ -1,0 +1,61 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.internal.thread.NodeThread;
+
+/** A function of the state that a caller wants to have run between two commands, once the state is new enough. */
+public final class Look<T> implements ReadCompletion {
+    private final Supplier<? extends T> function;
+    private final Consumer<Look<?>> queue;
+    private final CompletableFuture<LookOutcome<T>> outcome = new CompletableFuture<>();
+    private T value;
+
+    /** @param queue takes this once the state is new enough */
+    public Look(Supplier<? extends T> function, Consumer<Look<?>> queue) {
+        this.function = Objects.requireNonNull(function, "function");
+        this.queue = queue;
+    }
+
+    /** Completed on the loop; exceptionally with what the function threw. Who cancels it wants no answer any more. */
+    public CompletableFuture<LookOutcome<T>> outcome() {
+        return outcome;
+    }
+
+    @Override
+    public void onReadable(long readIndex) {
+        queue.accept(this);
+    }
+
+    @Override
+    public void onNotReadable(Outcome.Reason reason, int leaderHint) {
+        outcome.complete(new LookOutcome.NotReadable<>(reason, leaderHint));
+    }
+
+    /** Runs the function, in a call of the state machine. */
+    void run() {
+        value = function.get();
+    }
+
+    /**
+     * Tells the caller. The owner of the loop.
+     *
+     * @param index   of the state that the function saw
+     * @param failure what it threw, or null
+     */
+    void finish(long index, Throwable failure) {
+        NodeThread.enterUserCode(); // what is chained to the future runs here
+        if (failure == null) {
+            outcome.complete(new LookOutcome.Seen<>(index, value));
+        } else {
+            outcome.completeExceptionally(failure);
+        }
+        NodeThread.leaveUserCode();
+    }
+}

@@ -1,0 +1,43 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.internal.status.HashVersions;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.StateMachine;
+
+/** Asks the state machine for its digest, in the forms that peers and snapshots get. Used within its calls only. */
+final class StateDigests {
+    private final StateMachine<?> machine;
+    private final int version;
+
+    StateDigests(StateMachine<?> machine) {
+        this.machine = machine;
+        version = HashVersions.of(machine);
+    }
+
+    /** Returns the digest to compare, or {@link StateMachine#NO_HASH}. */
+    long compared(int level) {
+        if (version > 0 && level < Levels.HASH_VERSIONS) {
+            return StateMachine.NO_HASH; // an older member would take it for one of version 0
+        }
+        final long hash = machine instanceof SessionMachine<?> sessions ? sessions.comparedHash() : machine.stateHash();
+        return hash == StateMachine.NO_HASH ? hash : HashVersions.mark(hash, version);
+    }
+
+    /** Returns the digest for the header of a snapshot. */
+    long stored(int level) {
+        final long hash = compared(level);
+        return hash == StateMachine.NO_HASH ? ofSessionsAlone() : hash;
+    }
+
+    /** Returns whether the restored state, whose digest is {@code compared}, contradicts the header of its snapshot. */
+    boolean contradicts(long compared, long stored) {
+        return compared != stored && HashVersions.areComparable(compared, stored) && stored != ofSessionsAlone();
+    }
+
+    /** Older members expect this in the snapshot of a machine without a digest. */
+    private long ofSessionsAlone() {
+        return machine instanceof SessionMachine<?> sessions ? sessions.withSessions(StateMachine.NO_HASH)
+            : StateMachine.NO_HASH;
+    }
+}

@@ -1,0 +1,45 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.call.Callers;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.call.Reads;
+import io.balsa.raft.internal.call.Slots;
+import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/** Commands for a state machine that is told the time: an entry that says it goes before those of a millisecond. */
+public final class TimedProposals<R> extends Proposals<R> {
+    private final ClusterTime time;
+    private boolean cycleHasTime;
+
+    public TimedProposals(RaftConfig config, RaftCore core, RaftLog log, Reads reads, Slots slots, Callers callers,
+                          Stages stages, BufferGrowth growth, ClusterTime time) {
+        super(config, core, log, reads, slots, callers, stages, growth);
+        this.time = time;
+    }
+
+    @Override
+    public int drain(int limit) {
+        cycleHasTime = false;
+        return time.look() + super.drain(limit);
+    }
+
+    @Override
+    public RaftLog.@Nullable Room roomFor(int commandLength) {
+        final RaftLog.Room room = super.roomFor(commandLength);
+        if ((cycleHasTime && !time.hasMoved()) || room != RaftLog.Room.YES) {
+            return room;
+        }
+        cycleHasTime = time.precedeCommands();
+        return cycleHasTime ? super.roomFor(commandLength) : RaftLog.Room.BUSY;
+    }
+
+    @Override
+    public long dueNs() {
+        return time.dueNs();
+    }
+}

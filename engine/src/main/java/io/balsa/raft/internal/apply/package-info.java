@@ -1,0 +1,13 @@
+/**
+ * Calls the state machine: committed commands, the group's time, functions of the state, freezes and restores.
+ *
+ * <h2>Reasons</h2>
+ * <ul>
+ * <li>Commands are applied on the loop, since an applier thread would cost each one two hand-overs. The command is
+ * copied first and the call ends the cycle, so the second thread can take over at any time.
+ * <li>{@code look} runs on the loop too. A lock would cost every command, and a descheduled reader would block them.
+ * <li>Each restore compares the state hash, which exposes an incomplete {@code freeze} or {@code restore} at its first
+ * use.
+ * </ul>
+ */
+package io.balsa.raft.internal.apply;

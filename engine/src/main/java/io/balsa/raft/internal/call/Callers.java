@@ -1,0 +1,98 @@
+package io.balsa.raft.internal.call;
+
+import io.balsa.raft.Completion;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.internal.thread.NodeThread;
+import org.agrona.LangUtil;
+
+/**
+ * Tells callers what became of their commands and reads, in one place. Completions are code of the program: what one
+ * throws is its own trouble, and the node and the other callers go on. Belongs to the loop, except where it says
+ * otherwise.
+ */
+public final class Callers {
+    private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
+
+    private final Slots slots;
+    private final CallMeters meters;
+    private boolean isolated;
+    private volatile Throwable thrown;
+
+    public Callers(Slots slots, CallMeters meters) {
+        this.slots = slots;
+        this.meters = meters;
+    }
+
+    public CallMeters meters() {
+        return meters;
+    }
+
+    /** From now on what a completion throws is kept in {@link #thrown}. Before, it comes out of the calls here. */
+    public void isolate() {
+        isolated = true;
+    }
+
+    /** What a completion threw last, or null. Any thread. */
+    public Throwable thrown() {
+        return thrown;
+    }
+
+    void committed(int slot, long index, Object reply) {
+        meters.committed();
+        tell(slot, Answer.COMMITTED, index, reply);
+    }
+
+    void rejected(int slot, Outcome.Reason reason, int leaderHint) {
+        meters.rejected(reason);
+        tell(slot, Answer.REJECTED, leaderHint, reason);
+    }
+
+    void indeterminate(int slot, Outcome.Cause cause) {
+        meters.indeterminate();
+        tell(slot, Answer.INDETERMINATE, 0, cause);
+    }
+
+    void readable(int slot, long readIndex) {
+        meters.readable(slot);
+        tell(slot, Answer.READABLE, readIndex, null);
+    }
+
+    void notReadable(int slot, Outcome.Reason reason, int leaderHint) {
+        meters.notReadable(slot);
+        tell(slot, Answer.NOT_READABLE, leaderHint, reason);
+    }
+
+    private void tell(int slot, Answer answer, long number, Object detail) {
+        final Object caller = slots.free(slot);
+        if (caller == null) {
+            return; // told in a cycle that never came to its end, see RaftNode
+        }
+        NodeThread.enterUserCode();
+        try {
+            switch (answer) {
+                case COMMITTED -> command(caller).onCommitted(number, detail);
+                case REJECTED -> command(caller).onRejected((Outcome.Reason) detail, (int) number);
+                case INDETERMINATE -> command(caller).onIndeterminate((Outcome.Cause) detail);
+                case READABLE -> ((ReadCompletion) caller).onReadable(number);
+                case NOT_READABLE -> ((ReadCompletion) caller).onNotReadable((Outcome.Reason) detail, (int) number);
+            }
+        } catch (Throwable e) {
+            keep(e);
+        } finally {
+            NodeThread.leaveUserCode();
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Completion<Object> command(Object caller) {
+        return (Completion<Object>) caller;
+    }
+
+    private void keep(Throwable e) {
+        if (!isolated || e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {
+            LangUtil.rethrowUnchecked(e); // without memory the node ends while it still can
+        }
+        thrown = e;
+    }
+}

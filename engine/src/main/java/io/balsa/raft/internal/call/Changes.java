@@ -1,0 +1,293 @@
+package io.balsa.raft.internal.call;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.core.Administration;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peer.ChangeFields;
+import io.balsa.raft.internal.peer.Registrar;
+import io.balsa.raft.internal.peer.Upgrades;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Membership.Member;
+import io.balsa.raft.spi.Transport;
+
+/**
+ * Queues membership changes and reports their outcomes. The leader goes on with a change whether or not its caller
+ * still waits. A follower passes them on.
+ */
+public final class Changes {
+    private static final ChangeOutcome CLOSED = new ChangeOutcome.Refused("this node is closed");
+    private static final ChangeOutcome STOPPING = new ChangeOutcome.Refused("this node is stopping; ask another");
+    /** The turn of a change that was asked here: it waits for as long as its caller does. */
+    private static final long ANY_TURN = 0;
+
+    private final RaftCore core;
+    private final Configurations configurations;
+    private final Registrar registrar;
+    private final Upgrades upgrades;
+    private final Transport transport;
+    private final int longestEntry;
+    private final Reads reads;
+    private final ForwardedChanges forwarded;
+    private final Mailbox<Asked> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
+    /** Those that the loop has seen, oldest first. */
+    private final Queue<Asked> waiting = new ArrayDeque<>();
+    /** How many callers of this node have no outcome yet. */
+    private final AtomicInteger unanswered = new AtomicInteger();
+    private volatile boolean refusing;
+    private long turn = ANY_TURN + 1;
+
+    private static final class Asked {
+        private final Change change;
+        private final long turn;
+        private final CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
+        /** Whether an entry was written for it. */
+        private boolean begun;
+        /** The round that must confirm this leader before it says that nothing is left to do; 0 before. */
+        private long ticket;
+
+        private Asked(Change change, long turn) {
+            this.change = change;
+            this.turn = turn;
+        }
+    }
+
+    /** @param longestEntry the greatest length of an entry that the log takes */
+    public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
+                   Transport transport, int longestEntry, Reads reads, ForwardedChanges forwarded) {
+        this.reads = reads;
+        this.forwarded = forwarded;
+        this.core = core;
+        this.configurations = configurations;
+        this.registrar = registrar;
+        this.upgrades = upgrades;
+        this.transport = transport;
+        this.longestEntry = longestEntry;
+    }
+
+    /** Any thread; the future completes on the loop, or at once when the node is closed. */
+    public CompletableFuture<ChangeOutcome> ask(Change change) {
+        Objects.requireNonNull(ChangeFields.of(change).address(), "address"); // here, or it would stop the loop
+        final Asked one = new Asked(change, ANY_TURN);
+        unanswered.incrementAndGet(); // first, so that a stop either refuses this change or waits for it
+        final CompletableFuture<?> unused = one.outcome.whenComplete((answer, thrown) -> unanswered.decrementAndGet());
+        if (refusing) {
+            one.outcome.complete(STOPPING);
+        } else {
+            asked.post(one);
+        }
+        return one.outcome;
+    }
+
+    /** Refuses the changes that are asked at this node from now on. Any thread. */
+    public void refuseMore() {
+        refusing = true;
+    }
+
+    /** Returns whether a stop need not wait: all changes are answered, or a newcomer must catch up first. */
+    public boolean areSettled() {
+        if (unanswered.get() == 0 && waiting.isEmpty()) {
+            return true;
+        }
+        final int[] voters = configurations.newest().voters();
+        return Arrays.stream(configurations.newest().next())
+            .anyMatch(id -> Arrays.stream(voters).noneMatch(voter -> voter == id));
+    }
+
+    /** Returns a number that rises whenever this node, as leader, begins or answers a change. */
+    long turn() {
+        return turn;
+    }
+
+    /** Takes a peer's change. It ends as {@code NotLeader}, without effect, if the turn rises before it has begun. */
+    CompletableFuture<ChangeOutcome> askInTurn(Change change) {
+        final Asked one = new Asked(change, turn);
+        waiting.add(one);
+        return one.outcome;
+    }
+
+    /** Whether a caller waits that the loop has not seen, or whose change has not begun. */
+    public boolean areWaitedFor() {
+        return !asked.isEmpty() || (!waiting.isEmpty() && !haveAllBegun());
+    }
+
+    private boolean haveAllBegun() {
+        for (final Asked one : waiting) {
+            if (!one.begun) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The end of a cycle. */
+    public void look(long nowNs) {
+        if (!asked.isEmpty() || !waiting.isEmpty()) {
+            asked.drainTo(waiting);
+            if (core.role() == Role.LEADER) {
+                waiting.removeIf(one -> one.outcome.isDone() || takeTurn(one, nowNs));
+            } else {
+                waiting.forEach(this::passOn);
+                waiting.clear();
+            }
+        }
+        forwarded.look(nowNs);
+    }
+
+    private void passOn(Asked one) {
+        if (one.begun || one.turn != ANY_TURN) {
+            one.outcome.complete(new ChangeOutcome.Unknown(Outcome.Cause.LEADERSHIP_LOST));
+        } else {
+            forwarded.ask(one.change, one.outcome);
+        }
+    }
+
+    /** Returns whether it is answered. */
+    private boolean takeTurn(Asked one, long nowNs) {
+        final boolean hadBegun = one.begun;
+        if (!hadBegun && one.turn != ANY_TURN && one.turn != turn) {
+            return one.outcome.complete(new ChangeOutcome.NotLeader(core.leaderId()));
+        }
+        final boolean answered = look(one, nowNs);
+        if (answered || one.begun != hadBegun) {
+            turn++;
+        }
+        return answered;
+    }
+
+    /** A deposed leader would answer from members that its successor has changed since. */
+    private boolean stillLeads(Asked one) {
+        if (one.ticket == 0) {
+            one.ticket = core.requestRead();
+        }
+        return reads.isConfirmed(one.ticket);
+    }
+
+    /** Returns whether it is answered. */
+    private boolean look(Asked one, long nowNs) {
+        final Members newest = (Members) configurations.newest();
+        final long index = configurations.newestIndex();
+        if (isDone(one.change, newest)) {
+            return index <= core.commitIndex() && (one.begun || stillLeads(one))
+                && one.outcome.complete(new ChangeOutcome.Done(index, newest.membership()));
+        }
+        if (one.change instanceof Change.Cancel && newest.outgoing().length > 0) {
+            return one.outcome.complete(new ChangeOutcome.Refused("it is too late to cancel: nodes "
+                + Arrays.toString(newest.voters())
+                + " vote already; wait for this change, then make the opposite one"));
+        }
+        if (one.begun && isOver(newest, index)) {
+            return one.outcome.complete(new ChangeOutcome.Refused(
+                "another caller cancelled this change; ask again if it is still wanted"));
+        }
+        if (one.begun || !core.administration().mayChange()) {
+            return false; // step by step
+        }
+        try {
+            begin(one, newest, nowNs);
+            return one.outcome.isDone();
+        } catch (IllegalArgumentException e) {
+            return one.outcome.complete(new ChangeOutcome.Refused(e.getMessage()));
+        }
+    }
+
+    /** An upgrade ends at the newest level of this node, whose storage may know fewer than its program. */
+    private boolean isDone(Change change, Members newest) {
+        return change instanceof Change.Upgrade ? newest.level() >= Math.max(upgrades.target(), Levels.MEMBERS)
+            : change.isDone(newest.membership());
+    }
+
+    /** Whether nothing more will happen to the members by itself. */
+    private boolean isOver(Members newest, long index) {
+        return newest.next().length == 0 && newest.outgoing().length == 0 && index <= core.commitIndex();
+    }
+
+    private void begin(Asked one, Members newest, long nowNs) {
+        if (one.change instanceof Change.Upgrade) {
+            final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
+            refuseIf(!reasons.isEmpty(), "the group stays at level " + newest.level() + ": "
+                + String.join(", ", reasons) + "; start the newest program on all nodes, then ask again");
+            write(one, registrar.at(upgrades.target()), nowNs);
+            return;
+        }
+        refuseIf(newest.level() < Levels.MEMBERS, "the group is at level " + newest.level()
+            + ", which knows no change of members; upgrade it first, when all nodes run the newest program");
+        final boolean waits = newest.next().length > 0;
+        refuseIf(waits && !(one.change instanceof Change.Cancel) && !sameEnd(one.change, newest),
+            "another change is under way, from voters " + Arrays.toString(newest.voters()) + " to "
+                + Arrays.toString(newest.next()) + ", and waits for a newcomer to catch up; wait for it, or cancel it");
+        if (waits && !(one.change instanceof Change.Cancel)) {
+            one.begun = true; // somebody else has asked for the same
+            return;
+        }
+        final Membership now = waits ? withLearnersAsBefore(newest.membership()) : newest.membership();
+        write(one, new Members(one.change.from(now)), nowNs);
+    }
+
+    /**
+     * Takes the future vote from the learners that were members before the change under way, so that they stay. Where
+     * the log no longer shows who those were, all stay that have a directory: a removal could not be taken back.
+     */
+    private Membership withLearnersAsBefore(Membership learning) {
+        long index = configurations.newestIndex();
+        while (configurations.at(index).next().length > 0 && configurations.indexAt(index - 1) < index) {
+            index = configurations.indexAt(index - 1);
+        }
+        final Members oldest = (Members) configurations.at(index);
+        final Predicate<Member> stays = oldest.next().length == 0 ? member -> oldest.isMember(member.id())
+            : member -> oldest.knowsStoreOf(member.id());
+        return new Membership(learning.level(), learning.members().stream()
+            .map(member -> !member.votes() && stays.test(member) ? member.with(false, false, false) : member)
+            .toList());
+    }
+
+    private static boolean sameEnd(Change change, Members newest) {
+        return change.isDone(newest.joint().settled().membership());
+    }
+
+    private void write(Asked one, Members wanted, long nowNs) {
+        refuseIf(wanted.membership().encode().length > longestEntry, "the addresses of all members are longer together "
+            + "than the longest command; give maxCommandBytes a greater value, or use shorter names");
+        for (final Member member : wanted.membership().members()) {
+            final boolean isNew = member.id() != core.leaderId() && ((Members) configurations.newest()).membership()
+                .find(member.id()).filter(before -> before.address().equals(member.address())).isEmpty();
+            refuseIf(isNew && !transport.locate(member.id(), member.address()), // throws at what is no address
+                "the transport of this node takes no new members or addresses");
+        }
+        final long index = core.administration().change(wanted, nowNs);
+        refuseIf(index == Administration.AT_RISK,
+            "no majority of those that would vote then answers now and can append, and the group would stop: start them"
+                + " first, let them catch up, or replace one that is dead by a new one");
+        one.begun = index > 0;
+    }
+
+    private static void refuseIf(boolean is, String reason) {
+        if (is) {
+            throw new IllegalArgumentException(reason);
+        }
+    }
+
+    /** Takes nothing more, and answers all callers. */
+    public void stop() {
+        asked.close();
+        forwarded.stop(CLOSED);
+        waiting.forEach(one -> one.outcome.complete(
+            one.begun ? new ChangeOutcome.Unknown(Outcome.Cause.STOPPED) : CLOSED));
+        waiting.clear();
+    }
+}

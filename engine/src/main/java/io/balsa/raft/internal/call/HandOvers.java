@@ -1,0 +1,104 @@
+package io.balsa.raft.internal.call;
+
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.thread.Mailbox;
+
+/** Queues transfers of leadership and reports their outcomes. */
+public final class HandOvers {
+    /** The outcome for a caller that has stopped waiting. */
+    public static final Optional<String> PENDING = Optional.of("the other member has not taken over yet");
+    private static final Optional<String> CLOSED = Optional.of("this node is closed");
+
+    private final RaftCore core;
+    private final Mailbox<Request> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
+    private final Queue<Request> waiting = new ArrayDeque<>();
+
+    /** One wish for another leader. */
+    public static final class Request {
+        private final int to;
+        private final CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
+        private boolean begun;
+        private volatile boolean worthRepeating = true;
+
+        private Request(int to) {
+            this.to = to;
+        }
+
+        /** Completes with why it did not happen; empty when this node does not lead any more. */
+        public CompletableFuture<Optional<String>> outcome() {
+            return outcome;
+        }
+
+        /** Returns false after a success, and where no other member can lead. */
+        public boolean isWorthRepeating() {
+            return worthRepeating;
+        }
+    }
+
+    public HandOvers(RaftCore core) {
+        this.core = core;
+    }
+
+    /**
+     * Any thread; the future completes on the loop, or at once when the node is closed.
+     *
+     * @param to {@link Outcome.Rejected#NO_LEADER} for the best there is
+     */
+    public Request ask(int to) {
+        final Request one = new Request(to);
+        asked.post(one);
+        return one;
+    }
+
+    /** Whether a caller waits whom the loop has not seen. */
+    public boolean areWaitedFor() {
+        return !asked.isEmpty();
+    }
+
+    /** The end of a cycle. */
+    public void look(long nowNs) {
+        if (asked.isEmpty() && waiting.isEmpty()) {
+            return;
+        }
+        asked.drainTo(waiting);
+        waiting.removeIf(one -> one.outcome.isDone() || look(one, nowNs));
+    }
+
+    /** Returns whether it is answered. */
+    private boolean look(Request one, long nowNs) {
+        if (core.role() != Role.LEADER) {
+            one.worthRepeating = !one.begun;
+            return one.outcome.complete(one.begun ? Optional.empty() : Optional.of("this node does not lead"
+                + (core.leaderId() < 0 ? ", and knows no leader" : "; ask node " + core.leaderId())));
+        }
+        if (!one.begun) {
+            one.begun = core.administration().handOver(one.to, nowNs);
+            return !one.begun && one.outcome.complete(Optional.of(whyNot(one)));
+        }
+        return core.administration().successor() < 0 && one.outcome.complete(Optional.of(
+            "the other member did not take over in time, and this node still leads: try again when it has caught up"));
+    }
+
+    private String whyNot(Request one) {
+        final int other = core.administration().successor();
+        if (other >= 0) {
+            return "node " + other + " was asked to lead just now: try again when that hand-over has ended";
+        }
+        one.worthRepeating = one.to >= 0;
+        return one.to < 0 ? "no other member can lead now" : "node " + one.to + " is no voter that answers";
+    }
+
+    /** Takes nothing more, and answers all callers. */
+    public void stop() {
+        asked.close();
+        waiting.forEach(one -> one.outcome.complete(CLOSED));
+        waiting.clear();
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.raft.internal.call;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.core.RaftCore;
+
+/**
+ * Reads that wait: first for a round that confirms this node still leads, then for the state machine to reach the read
+ * index (thesis §6.4). Tickets and read indexes only grow, so it is one FIFO.
+ */
+final class LeaderReads {
+    private final RaftCore core;
+    private final Callers callers;
+    private long[] ticket = new long[1];
+    private long[] readIndex = new long[1];
+    private int[] slot = new int[1];
+    private int mask;
+    private long head;
+    private long tail;
+    private long confirmedRound;
+
+    LeaderReads(RaftCore core, Callers callers) {
+        this.core = core;
+        this.callers = callers;
+    }
+
+    /** Makes room for so many reads, a power of two. */
+    void widen(int capacity) {
+        final long[] widerTicket = Columns.widen(ticket, capacity);
+        final long[] widerReadIndex = Columns.widen(readIndex, capacity);
+        slot = Columns.widen(slot, capacity);
+        ticket = widerTicket;
+        readIndex = widerReadIndex;
+        mask = slot.length - 1;
+    }
+
+    void ask(int aSlot) {
+        final long aTicket = core.requestRead();
+        if (aTicket == RaftCore.NOT_LEADER) {
+            callers.notReadable(aSlot, Outcome.Reason.NOT_LEADER, core.leaderId());
+            return;
+        }
+        final int at = (int) tail++ & mask;
+        ticket[at] = aTicket;
+        readIndex[at] = core.readIndex();
+        slot[at] = aSlot;
+    }
+
+    void confirm(long round) {
+        confirmedRound = round;
+    }
+
+    /** Returns how many reads were let go. */
+    int serve(long appliedIndex) {
+        int served = 0;
+        while (head != tail) {
+            final int at = (int) head & mask;
+            if (ticket[at] > confirmedRound || readIndex[at] > appliedIndex) {
+                break;
+            }
+            head++;
+            served++;
+            callers.readable(slot[at], readIndex[at]);
+        }
+        return served;
+    }
+
+    void leadershipLost(int leaderId) {
+        refuse(Outcome.Reason.NOT_LEADER, leaderId);
+    }
+
+    void stop() {
+        refuse(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
+    }
+
+    boolean isIdle() {
+        return head == tail;
+    }
+
+    private void refuse(Outcome.Reason reason, int leaderHint) {
+        while (head != tail) {
+            callers.notReadable(slot[(int) head++ & mask], reason, leaderHint);
+        }
+    }
+}

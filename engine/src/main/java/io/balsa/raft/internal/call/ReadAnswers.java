@@ -1,0 +1,82 @@
+package io.balsa.raft.internal.call;
+
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+
+/**
+ * Tells other members, as their leader, up to where all is committed: they read by themselves (thesis §6.4). A question
+ * is answered when a majority has confirmed a round that began after it came, and all up to the index told is
+ * committed. Before that another leader might put other entries there, or none, and the asker would wait for ever.
+ */
+public final class ReadAnswers implements Rows.Table {
+    private static final long DOES_NOT_LEAD = -1;
+
+    private final RaftCore core;
+    private final Links links;
+    private final Outbox outbox;
+    private final long[] run = new long[Rows.MAX];
+    private final long[] number = new long[Rows.MAX];
+    private final long[] ticket = new long[Rows.MAX];
+    private final long[] readIndex = new long[Rows.MAX];
+    /** Bit {@code i}: the peer in that row waits for an answer. */
+    private long waiting;
+    private long confirmedRound;
+
+    ReadAnswers(RaftCore core, Links links, Outbox outbox) {
+        this.core = core;
+        this.links = links;
+        this.outbox = outbox;
+        links.rows().register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        waiting &= ~(1L << row);
+        run[row] = 0;
+        number[row] = 0;
+        ticket[row] = 0;
+        readIndex[row] = 0;
+    }
+
+    /** A peer asks. One that repeats its question keeps its place: its round may be under way. */
+    public void onQuestion(int row, long aNumber) {
+        if ((waiting >>> row & 1) != 0 && number[row] == aNumber && run[row] == links.boot(row)) {
+            return;
+        }
+        final long aTicket = core.requestRead();
+        if (aTicket == RaftCore.NOT_LEADER) {
+            outbox.readAnswer(row, aNumber, DOES_NOT_LEAD);
+            return;
+        }
+        run[row] = links.boot(row);
+        number[row] = aNumber;
+        ticket[row] = aTicket;
+        readIndex[row] = core.readIndex();
+        waiting |= 1L << row;
+    }
+
+    /** A majority has answered this round. */
+    void confirm(long round) {
+        confirmedRound = round;
+    }
+
+    /** Answers whom it can; after {@link RaftCore#onTime}, which tells what is confirmed. */
+    void tell() {
+        for (long rest = waiting; rest != 0; rest &= rest - 1) {
+            final int row = Long.numberOfTrailingZeros(rest);
+            if (run[row] != links.boot(row)) { // the present run gives its questions the same numbers
+                waiting &= ~(1L << row);
+            } else if (ticket[row] <= confirmedRound && readIndex[row] <= core.commitIndex()) {
+                waiting &= ~(1L << row);
+                outbox.readAnswer(row, number[row], readIndex[row]);
+            }
+        }
+    }
+
+    /** Whoever waits asks the next leader. */
+    void leadershipLost() {
+        waiting = 0;
+    }
+}

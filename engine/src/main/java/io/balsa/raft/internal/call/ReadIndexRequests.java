@@ -1,0 +1,187 @@
+package io.balsa.raft.internal.call;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+
+/**
+ * Reads at this member, whoever leads: it asks the leader up to where all is committed, and waits until that is applied
+ * here (ReadIndex, thesis §6.4). One question stands for all reads that came before it was sent, and one is under way
+ * at a time. It may be answered by any leader that a majority has confirmed since: that one knows what was committed
+ * when the question was sent.
+ *
+ * <pre>
+ *   head ... answered ... tail      reads in the order in which they were asked
+ *    wait for  |  wait for
+ *    the state |  an answer
+ * </pre>
+ */
+public final class ReadIndexRequests {
+    private static final int NOBODY = Outcome.Rejected.NO_LEADER;
+
+    private final RaftCore core;
+    private final Links links;
+    private final Outbox outbox;
+    private final Callers callers;
+    private final Freshness freshness;
+    private final long repeatNs;
+    private final long patienceNs;
+
+    private int[] slot = new int[1];
+    private long[] questionOf = new long[1];
+    private long[] askedNs = new long[1];
+    private long[] readIndex = new long[1];
+    private int mask;
+    private long head;
+    private long answered;
+    private long tail;
+
+    /** The newest question; it is under way while {@link #isOpen}. */
+    private long number;
+    private boolean isOpen;
+    private boolean isWanted;
+    private long openedNs;
+    private long overdueNs;
+    private int asked = NOBODY;
+    /** Where this node leads: the read that it has asked of itself, 0 if none, and up to where all was committed. */
+    private long ownTicket;
+    private long ownIndex;
+    private long confirmedRound;
+
+    /**
+     * @param repeatNs   a question is sent again when its answer is this late
+     * @param patienceNs callers wait so long for an answer; without a leader there is none
+     */
+    ReadIndexRequests(RaftCore core, Links links, Outbox outbox, Callers callers, Freshness freshness,
+                      long repeatNs, long patienceNs) {
+        this.core = core;
+        this.links = links;
+        this.outbox = outbox;
+        this.callers = callers;
+        this.freshness = freshness;
+        this.repeatNs = repeatNs;
+        this.patienceNs = patienceNs;
+    }
+
+    /** Makes room for so many reads, a power of two. */
+    void widen(int capacity) {
+        final int[] widerSlot = Columns.widen(slot, capacity);
+        final long[] widerQuestionOf = Columns.widen(questionOf, capacity);
+        final long[] widerAskedNs = Columns.widen(askedNs, capacity);
+        readIndex = Columns.widen(readIndex, capacity);
+        slot = widerSlot;
+        questionOf = widerQuestionOf;
+        askedNs = widerAskedNs;
+        mask = slot.length - 1;
+    }
+
+    void ask(int aSlot, long nowNs) {
+        final int at = (int) tail++ & mask;
+        slot[at] = aSlot;
+        questionOf[at] = number + 1; // the present one was sent before this read was asked
+        askedNs[at] = nowNs;
+    }
+
+    /** Asks the leader though nobody waits for it. */
+    void wonder() {
+        isWanted = true;
+    }
+
+    /** Sends what is to be sent, and lets nobody wait for ever. */
+    void look(long nowNs) {
+        refuseWhoWaitsTooLong(nowNs);
+        if (!isOpen && (answered != tail || isWanted)) {
+            number++;
+            isOpen = true;
+            isWanted = false;
+            openedNs = nowNs;
+            asked = NOBODY;
+        }
+        if (isOpen && (asked != core.leaderId() || nowNs >= overdueNs)) {
+            asked = core.leaderId();
+            overdueNs = nowNs + repeatNs;
+            send();
+        }
+    }
+
+    private void send() {
+        if (asked == NOBODY) {
+            return;
+        }
+        final int row = links.rowOf(asked);
+        if (row >= 0) {
+            outbox.readQuestion(row, number);
+            overdueNs += 2 * links.roundTripNs(row); // to the leader, and from there to a majority
+        } else if (ownTicket == 0 && core.role() == Role.LEADER) {
+            ownTicket = core.requestRead();
+            ownIndex = core.readIndex();
+        }
+    }
+
+    /** A majority has answered this round of the leader that this node is. */
+    void confirm(long round) {
+        confirmedRound = round;
+    }
+
+    /** Answers what this node has asked of itself; after {@link RaftCore#onTime}, which tells what is confirmed. */
+    void tell() {
+        if (ownTicket != 0 && ownTicket <= confirmedRound && core.commitIndex() >= ownIndex) {
+            answer(ownIndex);
+        }
+    }
+
+    /** A leader says up to where all was committed when it got this question; negative: it does not lead. */
+    public void onAnswer(long aNumber, long index) {
+        if (isOpen && aNumber == number && index >= 0) {
+            answer(index);
+        }
+    }
+
+    private void answer(long index) {
+        isOpen = false;
+        ownTicket = 0;
+        freshness.learn(index, openedNs);
+        while (answered != tail && questionOf[(int) answered & mask] <= number) {
+            readIndex[(int) answered++ & mask] = index;
+        }
+    }
+
+    /** Returns how many reads were let go. */
+    int serve(long appliedIndex) {
+        int served = 0;
+        while (head != answered && readIndex[(int) head & mask] <= appliedIndex) {
+            final int at = (int) head++ & mask;
+            served++;
+            callers.readable(slot[at], readIndex[at]);
+        }
+        return served;
+    }
+
+    /** Nobody has answered; or the leader is silent since, and the state may never come so far. */
+    private void refuseWhoWaitsTooLong(long nowNs) {
+        while (head != tail && nowNs - askedNs[(int) head & mask] >= patienceNs
+            && (head == answered || core.belonging().lacksLeader())) {
+            answered = Math.max(answered, head + 1);
+            callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.NOT_LEADER, core.leaderId());
+        }
+    }
+
+    /** What this node has asked of itself says nothing any more. */
+    void leadershipLost() {
+        ownTicket = 0;
+    }
+
+    void stop() {
+        while (head != tail) {
+            callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.STOPPED, NOBODY);
+        }
+        answered = tail;
+    }
+
+    /** When {@link #look} has something to do although nothing has come. */
+    long dueNs() {
+        return isOpen ? overdueNs : Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,110 @@
+package io.balsa.raft.internal.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.stream.Collectors;
+
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Transport;
+
+/** Notes for the log, once each, when a leader loses a follower, has it back, or loses its majority. */
+public final class Attendance implements Rows.Table {
+    /** Further notices are dropped: a node without threads of its own has no reader for them. */
+    private static final int MOST_NOTICES = 2 * Rows.MAX;
+    private static final long NS_PER_MS = 1_000_000;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final Links links;
+    private final Transport transport;
+    private final long electionTimeoutNs;
+    private final Queue<Notice> notices = new ArrayBlockingQueue<>(MOST_NOTICES);
+    /** Since when this node has led that member, and expects its answers. */
+    private final long[] expectedNs = new long[Rows.MAX];
+    /** Since when a follower has been silent that was reported as lost. */
+    private final long[] lostNs = new long[Rows.MAX];
+
+    /** What a notice reports. */
+    public enum Kind { LOST, BACK, NO_MAJORITY }
+
+    record Peer(int id, String address) {
+        String describe() {
+            return "node " + id + (address.isEmpty() ? "" : " at " + address);
+        }
+    }
+
+    /** One line of the log. Its reader makes the words, which would take the loop's time. */
+    public record Notice(Kind kind, List<Peer> peers, long silentNs) {
+        public String describe() {
+            final String names = peers.stream().map(Peer::describe).collect(Collectors.joining(", "));
+            final long ms = silentNs / NS_PER_MS;
+            return switch (kind) {
+                case LOST -> names + " has not answered for " + ms + " ms. The group goes on without this follower."
+                    + " Check its process and the network to it";
+                case BACK -> names + " answers again after " + ms + " ms";
+                case NO_MAJORITY -> "no majority has answered within " + ms + " ms"
+                    + (peers.isEmpty() ? "" : " (silent: " + names + ")")
+                    + ". This leader steps down. Check the other members and the network to them";
+            };
+        }
+    }
+
+    public Attendance(Links links, Transport transport, long electionTimeoutNs) {
+        this.links = links;
+        this.transport = transport;
+        this.electionTimeoutNs = electionTimeoutNs;
+        links.rows().register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        expectedNs[row] = NEVER;
+        lostNs[row] = NEVER;
+    }
+
+    /** Called at intervals, after the frames that have arrived were read. */
+    public void look(boolean leads, Members members, long nowNs) {
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (!leads || links.isFree(row)) {
+                clear(row);
+            } else if (expectedNs[row] == NEVER) {
+                expectedNs[row] = nowNs;
+            } else {
+                lookAtFollower(row, members, nowNs);
+            }
+        }
+    }
+
+    private void lookAtFollower(int row, Members members, long nowNs) {
+        final long heardNs = Math.max(expectedNs[row], links.heardNs(row));
+        if (lostNs[row] == NEVER && nowNs - heardNs >= 2 * electionTimeoutNs && members.isMember(links.id(row))) {
+            lostNs[row] = heardNs;
+            notices.offer(new Notice(Kind.LOST, List.of(peer(row)), nowNs - heardNs));
+        } else if (lostNs[row] != NEVER && heardNs > lostNs[row]) {
+            notices.offer(new Notice(Kind.BACK, List.of(peer(row)), heardNs - lostNs[row]));
+            lostNs[row] = NEVER;
+        }
+    }
+
+    public void onQuorumLost(Members members, long nowNs) {
+        final List<Peer> silent = new ArrayList<>();
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (!links.isFree(row) && members.isVoter(links.id(row))
+                && links.isSilent(row, electionTimeoutNs / 2, nowNs)) {
+                silent.add(peer(row));
+            }
+        }
+        notices.offer(new Notice(Kind.NO_MAJORITY, silent, electionTimeoutNs));
+    }
+
+    private Peer peer(int row) {
+        return new Peer(links.id(row), transport.addressOf(links.id(row)));
+    }
+
+    /** Removes the oldest notice; null if there is none. Any thread. */
+    public Notice poll() {
+        return notices.poll();
+    }
+}

@@ -1,0 +1,135 @@
+package io.balsa.raft.internal.peer;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.IntPredicate;
+
+import io.balsa.raft.spi.Transport;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Keeps a leader's frames in order while this follower's log is busy. Dropping one would make the leader send its whole
+ * window again. To Raft these frames are merely late, and those that are dropped here are lost.
+ */
+public final class DeferredAppends {
+    /** The part offset of a message without entries, which so precedes the entries behind the same index. */
+    public static final int EMPTY = -1;
+
+    private final IntPredicate isBusy;
+    private final long mostBytes;
+    private final long electionTimeoutNs;
+    private final Deque<Frame> frames = new ArrayDeque<>();
+    /** The empty message with the newest commit that callers may wait for, or null. It follows the last frame. */
+    private UnsafeBuffer word;
+    private long wordCommit;
+    private long bytes;
+    private long term;
+    private long heardNs;
+    private boolean replaying;
+
+    private record Frame(UnsafeBuffer buffer, long prevLogIndex, int partOffset, int commandBytes) {
+        boolean precedes(long otherIndex, int otherOffset) {
+            return prevLogIndex < otherIndex || (prevLogIndex == otherIndex && partOffset < otherOffset);
+        }
+    }
+
+    /**
+     * Makes an empty queue.
+     *
+     * @param isBusy whether the log lacks room for so many bytes just now
+     */
+    public DeferredAppends(IntPredicate isBusy, long mostBytes, long electionTimeoutNs) {
+        this.isBusy = isBusy;
+        this.mostBytes = mostBytes;
+        this.electionTimeoutNs = electionTimeoutNs;
+    }
+
+    /**
+     * Notes a message of a leader, heartbeats too, and drops the frames of earlier terms.
+     *
+     * @return whether it may be deferred: it has just arrived, and is of the newest term
+     */
+    public boolean onArrival(long leaderTerm, long nowNs) {
+        if (replaying || leaderTerm < term) {
+            return false;
+        }
+        if (leaderTerm > term) {
+            term = leaderTerm;
+            clear();
+        }
+        heardNs = nowNs;
+        return true;
+    }
+
+    /**
+     * Takes a frame if it has to wait, for room in the log or behind others. Repeats are dropped, and so is what
+     * exceeds the memory.
+     *
+     * @param commandBytes the room that it needs
+     * @return false if the caller is to handle it now
+     */
+    public boolean defer(DirectBuffer buffer, int offset, int length, long prevLogIndex, int partOffset,
+                         int commandBytes) {
+        if (frames.isEmpty() && !isBusy.test(commandBytes)) {
+            return false;
+        }
+        if (bytes + length <= mostBytes && (frames.isEmpty() || frames.getLast().precedes(prevLogIndex, partOffset))) {
+            frames.add(new Frame(copyOf(buffer, offset, length), prevLogIndex, partOffset, commandBytes));
+            bytes += length;
+        }
+        return true;
+    }
+
+    /**
+     * Keeps an empty message that {@link #defer} has taken, if it tells of a newer commit. It may have been dropped as
+     * a repeat, and the leader tells of a commit only once.
+     */
+    public void keepWordOf(long commitIndex, DirectBuffer buffer, int offset, int length) {
+        if (areWaiting() && commitIndex > wordCommit) {
+            wordCommit = commitIndex;
+            word = copyOf(buffer, offset, length);
+        }
+    }
+
+    private static UnsafeBuffer copyOf(DirectBuffer buffer, int offset, int length) {
+        final byte[] copy = new byte[length];
+        buffer.getBytes(offset, copy);
+        return new UnsafeBuffer(copy);
+    }
+
+    public boolean areWaiting() {
+        return !frames.isEmpty();
+    }
+
+    /** Hands over the frames whose wait has ended, at most {@code limit}. Returns how many. */
+    public int replay(Transport.FrameHandler handler, int limit, long nowNs) {
+        if (areWaiting() && nowNs - heardNs >= electionTimeoutNs / 2) {
+            clear(); // each would count as a sign of life, and put off the election
+        }
+        int done = 0;
+        for (; done < limit && !frames.isEmpty() && !isBusy.test(frames.peek().commandBytes); done++) {
+            final UnsafeBuffer frame = frames.remove().buffer;
+            bytes -= frame.capacity();
+            hand(handler, frame);
+        }
+        if (word != null && frames.isEmpty()) {
+            hand(handler, word);
+            clear();
+        }
+        return done;
+    }
+
+    private void hand(Transport.FrameHandler handler, UnsafeBuffer frame) {
+        replaying = true;
+        handler.onFrame(frame, 0, frame.capacity());
+        replaying = false;
+    }
+
+    private void clear() {
+        frames.clear();
+        bytes = 0;
+        word = null;
+        wordCommit = 0;
+    }
+}

@@ -1,0 +1,94 @@
+package io.balsa.raft.internal.peer;
+
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.wire.AppendEntriesDecoder;
+import io.balsa.raft.wire.AppendPartDecoder;
+import io.balsa.raft.wire.AppendResultDecoder;
+import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.HelloDecoder;
+import io.balsa.raft.wire.InstallSnapshotDecoder;
+import io.balsa.raft.wire.ReadmissionDecoder;
+import io.balsa.raft.wire.RequestVoteDecoder;
+import io.balsa.raft.wire.SnapshotResultDecoder;
+import io.balsa.raft.wire.StandingHere;
+import io.balsa.raft.wire.VoteDecoder;
+import io.balsa.raft.wire.Wish;
+
+/**
+ * Checks that the fixed fields of a message hold values that a peer can have written. The decoders throw at an unknown
+ * enum value, and the core computes with terms and indexes unchecked. Fields that are only compared may hold anything.
+ */
+public final class FieldRanges {
+    /** The lengths of the two forms of a {@link RaftLog#TIME} entry. */
+    public static final int ABSOLUTE_TIME_BYTES = Long.BYTES;
+    public static final int ELAPSED_TIME_BYTES = 3 * Long.BYTES;
+
+    /** Terms, indexes and positions fit into this many bits, so the sum of two cannot overflow. */
+    private static final int NUMBER_BITS = 62;
+
+    private FieldRanges() {
+    }
+
+    static boolean hold(HelloDecoder hello) {
+        return areFlags(hello.answerRaw() | hello.olderCopyRaw() | hello.votesRaw() | hello.recoversRaw())
+            && hello.countsWhenRaw() <= CountsWhen.APPENDED.value()
+            && areNumbers(hello.term() | hello.lastLogIndex() | hello.lastLogTerm())
+            && hello.keptTerm() >= 0 && hello.keptIndex() >= 0
+            && (hello.actingVersion() < HelloDecoder.wishSinceVersion() || hello.wishRaw() <= Wish.TO_BE_NAMED.value()
+                && hello.standingHereRaw() <= StandingHere.REMOVED.value());
+    }
+
+    public static boolean hold(RequestVoteDecoder request) {
+        return areNumbers(request.term() | request.lastLogIndex() | request.lastLogTerm())
+            && areFlags(request.preVoteRaw())
+            && (request.actingVersion() < RequestVoteDecoder.handOverSinceVersion() || areFlags(request.handOverRaw()));
+    }
+
+    public static boolean hold(VoteDecoder vote) {
+        return areNumbers(vote.term()) && areFlags(vote.grantedRaw() | vote.preVoteRaw());
+    }
+
+    public static boolean hold(AppendEntriesDecoder append) {
+        return areNumbers(append.term() | append.prevLogIndex() | append.prevLogTerm() | append.leaderCommit()
+            | append.agreedIndex() | append.durableIndex());
+    }
+
+    public static boolean hold(AppendPartDecoder part) {
+        return areNumbers(part.term() | part.prevLogIndex() | part.prevLogTerm() | part.leaderCommit()
+            | part.commandLength() | part.partOffset())
+            && isEntry(part.prevLogTerm(), part.entryTerm(), part.term(), part.kind(), part.commandLength());
+    }
+
+    public static boolean hold(AppendResultDecoder result) {
+        return areNumbers(result.term() | result.matchIndex() | result.verifiedIndex() | result.prevLogIndex()
+            | result.lastLogIndex() | result.checkIndex())
+            && areFlags(result.successRaw() | result.voterRaw() | result.diskFullRaw());
+    }
+
+    public static boolean hold(ReadmissionDecoder readmission) {
+        return areNumbers(readmission.term());
+    }
+
+    public static boolean hold(InstallSnapshotDecoder install) {
+        return areNumbers(install.term() | install.lastIncludedIndex() | install.lastIncludedTerm() | install.length()
+            | install.position()) && install.lastIncludedTerm() <= install.term();
+    }
+
+    public static boolean hold(SnapshotResultDecoder result) {
+        return areNumbers(result.term() | result.position() | result.written());
+    }
+
+    /** Whether a leader of {@code leaderTerm} can have this entry behind one of {@code termBefore}. */
+    public static boolean isEntry(long termBefore, long term, long leaderTerm, byte kind, int length) {
+        return term > 0 && term >= termBefore && term <= leaderTerm
+            && (kind != RaftLog.TIME || length == ABSOLUTE_TIME_BYTES || length == ELAPSED_TIME_BYTES);
+    }
+
+    private static boolean areNumbers(long bitsOfAll) {
+        return bitsOfAll >>> NUMBER_BITS == 0;
+    }
+
+    private static boolean areFlags(int bitsOfAll) {
+        return bitsOfAll >>> 1 == 0;
+    }
+}

@@ -1,0 +1,331 @@
+package io.balsa.raft.internal.peer;
+
+import java.nio.ByteOrder;
+
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.status.QuorumTrouble;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.HelloDecoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
+import io.balsa.raft.wire.StandingHere;
+import io.balsa.raft.wire.Wish;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Understands what peers say of themselves when they greet: which run of which directory they are, what they kept, what
+ * they want, and whether this node is what it takes itself for.
+ */
+public final class HandshakeReceiver {
+    private final RaftCore core;
+    private final Links links;
+    private final Outbox outbox;
+    private final QuorumTrouble trouble;
+    private final Storage storage;
+    private final Credentials credentials;
+    private final Seats seats;
+    private final PeerAddresses addresses;
+    private final Configurations configurations;
+    private final CountsWhen countsWhen;
+    private final int selfId;
+    private final HelloDecoder hello = new HelloDecoder();
+    private final UnsafeBuffer voters = new UnsafeBuffer(new byte[2 * Membership.MOST_MEMBERS * Short.BYTES]);
+
+    public HandshakeReceiver(RaftCore core, Links links, Outbox outbox, QuorumTrouble trouble, Storage storage,
+                             Credentials credentials, Seats seats, PeerAddresses addresses,
+                             Configurations configurations) {
+        this.seats = seats;
+        this.core = core;
+        this.links = links;
+        this.outbox = outbox;
+        this.trouble = trouble;
+        this.storage = storage;
+        this.credentials = credentials;
+        this.addresses = addresses;
+        this.configurations = configurations;
+        countsWhen = Outbox.countsWhen(storage.identity().durability());
+        selfId = storage.identity().nodeId();
+    }
+
+    /**
+     * A server greets this node that it does not know. Where entries of the log say who the members are, this one may
+     * lag behind, or be the newer one's teacher; else the two were started with different members.
+     *
+     * @return whether that server has a row now
+     */
+    public boolean welcome(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer, int offset,
+                           int length) {
+        if (!isWhole(header, buffer, offset, length) || header.version() < HelloDecoder.speaksSinceVersion()) {
+            return false;
+        }
+        final boolean belongs =
+            hello.wish() == Wish.TO_JOIN || hello.configurationIndex() > 0 || mayComeFromAnybody();
+        hello.skipAdvertised();
+        return belongs && addresses.welcomes(envelope.from(), hello.at());
+    }
+
+    /** Returns who may speak under which id. */
+    public Seats seats() {
+        return seats;
+    }
+
+    /** A peer asks for a vote; greetings may tell others where it is. */
+    public void onCandidate(int peer) {
+        addresses.onCandidate(peer);
+    }
+
+    /** Whether the log says who belongs to the group, or this node is new to it. */
+    public boolean mayComeFromAnybody() {
+        return configurations.newestIndex() > 0 || core.belonging().asksToJoin();
+    }
+
+    /** Reads the fixed part of a greeting; false where any part of it is cut short or out of range. */
+    private boolean isWhole(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
+        if (header.blockLength() < leastBlockLength(header.version())
+            || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
+            return false;
+        }
+        if (!FieldRanges.hold(hello.wrapAndApplyHeader(buffer, offset, header))) {
+            return false;
+        }
+        final int end = offset + length;
+        final int advertisedEnd = endOfText(buffer, hello.limit(), end);
+        if (header.version() < HelloDecoder.speaksSinceVersion()) {
+            return advertisedEnd <= end;
+        }
+        final int votersEnd = endOfBytes(buffer, endOfAddress(buffer, advertisedEnd, end), end);
+        return votersEnd <= end
+            && (header.version() < HelloDecoder.leaderAtSinceVersion() || endOfAddress(buffer, votersEnd, end) <= end);
+    }
+
+    /** The fixed part of a greeting in this version is at least so long. */
+    public static int leastBlockLength(int version) {
+        if (version < HelloDecoder.speaksSinceVersion()) {
+            return HelloDecoder.speaksEncodingOffset();
+        }
+        return version < HelloDecoder.leaderIdSinceVersion() ? HelloDecoder.leaderIdEncodingOffset()
+            : HelloDecoder.BLOCK_LENGTH;
+    }
+
+    /** Beyond {@code end} where the text is cut short. */
+    private static int endOfText(DirectBuffer buffer, int at, int end) {
+        return at + HelloDecoder.advertisedHeaderLength() > end ? end + 1
+            : at + HelloDecoder.advertisedHeaderLength() + (buffer.getShort(at, ByteOrder.LITTLE_ENDIAN) & 0xFFFF);
+    }
+
+    /** Beyond {@code end} where the address is cut short, or too long for a configuration. */
+    private static int endOfAddress(DirectBuffer buffer, int at, int end) {
+        final int begin = at + HelloDecoder.atHeaderLength();
+        final int textEnd = endOfText(buffer, at, end);
+        return textEnd <= end && Membership.holdsAddress(buffer.getStringWithoutLengthUtf8(begin, textEnd - begin))
+            ? textEnd : end + 1;
+    }
+
+    /** Beyond {@code end} where the bytes are cut short. */
+    private static int endOfBytes(DirectBuffer buffer, int at, int end) {
+        final int begin = at + HelloDecoder.votersHeaderLength();
+        final int length = begin > end ? -1 : buffer.getInt(at, ByteOrder.LITTLE_ENDIAN);
+        return length < 0 || length > end - begin ? end + 1 : begin + length;
+    }
+
+    /**
+     * A peer greets this node.
+     *
+     * @param row its row
+     * @return false where what it says is not for us, or no longer
+     */
+    public boolean take(MessageHeaderDecoder header, EnvelopeDecoder envelope, int row, DirectBuffer buffer, int offset,
+                        int length, long nowNs) {
+        if (!isWhole(header, buffer, offset, length)) {
+            greetAnyRun(row, nowNs);
+            return false;
+        }
+        lookForCopies(envelope);
+        final boolean isNewRun = envelope.fromBoot() != links.boot(row);
+        if (hello.countsWhen() != countsWhen) {
+            trouble.onOtherDurability(row);
+            return false;
+        }
+        final Seats.Claim claim =
+            header.version() < HelloDecoder.speaksSinceVersion() ? null : Seats.Claim.of(hello, envelope.reserved());
+        if (claim != null && shutsOut(envelope, row, claim, nowNs)) {
+            return false;
+        }
+        if (hello.storeId() != links.storeId(row)) {
+            core.belonging().onOtherDirectory(row);
+        }
+        if (!links.onHello(row, envelope.fromBoot(), envelope.toBoot(), hello.storeId(), hello.keptTerm(),
+            hello.keptIndex(), hello.advertised())) {
+            if (header.version() >= HelloDecoder.speaksSinceVersion()
+                && !links.isFormerRun(row, envelope.fromBoot(), hello.storeId())) {
+                addresses.onHello(envelope.from(), hello.at()); // or the answer would go to where it was before
+            }
+            greetAnyRun(row, nowNs);
+            return false;
+        }
+        seats.onHello(row, claim);
+        final boolean isAnswer = hello.answer() == BooleanType.YES;
+        if (links.isOlderCopy(row)) {
+            core.onLoss(envelope.from(), hello.keptIndex(), nowNs);
+            outbox.hello(row, true);
+        } else {
+            links.promises(row, hello.term(), 0);
+            onMember(header.version(), envelope, row, isNewRun, nowNs);
+            if (!isAnswer) {
+                outbox.hello(row, true);
+            }
+        }
+        return true;
+    }
+
+    /** Refuses a directory that is out, and tells it so where that costs the group nothing. */
+    private boolean shutsOut(EnvelopeDecoder envelope, int row, Seats.Claim claim, long nowNs) {
+        final int limit = hello.limit();
+        hello.skipAdvertised();
+        final String address = hello.at();
+        hello.limit(limit);
+        if (!seats.refuses(row, claim, address)) {
+            return seats.isOccupied(row, claim, nowNs);
+        }
+        final boolean isRefusal = hello.answer() == BooleanType.YES && hello.standingHere() == StandingHere.REMOVED;
+        if (!claim.knowsItIsOut() && !isRefusal && !seats.isStillNamed(row, claim)) {
+            final int leader = core.belonging().leaderHeard();
+            if (leader >= 0 && leader != envelope.from() && !address.equals(addresses.addressOf(envelope.from()))) {
+                addresses.lend(envelope.from(), address, nowNs); // followers have nothing to say to each other
+            }
+            outbox.refusal(row, envelope.fromBoot(), claim.store(), seats.isTaken(row, claim));
+        }
+        return true;
+    }
+
+    /**
+     * Weighs a peer's word that this directory is out. It counts from a directory that this log names, and from any
+     * other only against a founding that has never grown; so a second founding stops no member of the first. A node
+     * that hears a leader learns the truth from that.
+     */
+    private void onVerdict(EnvelopeDecoder envelope) {
+        if (envelope.toBoot() != links.ownBoot() || hello.configurationIndex() < configurations.newestIndex()
+            || !(core.isVoter() || core.belonging().wasNamed()) || core.belonging().leaderHeard() >= 0) {
+            return;
+        }
+        if (seats.isKin(envelope.from(), hello.storeId())) {
+            core.belonging().onRemoved();
+        } else if (!core.belonging().mayHaveGrown()) {
+            onEarlierFounding(envelope.from(), (envelope.reserved() & Seats.IS_TAKEN) != 0);
+        }
+    }
+
+    /**
+     * A founder that has missed all configurations of its own group hears of its removal in the same words, and may be
+     * added again. So without a successor only a leader takes them for proof of two foundings.
+     */
+    private void onEarlierFounding(int witness, boolean hasSuccessor) {
+        if (hasSuccessor && core.lastIndex() == 0) {
+            storage.votes().demote(links.ownBoot() >>> 32);
+            throw new RaftException("this empty directory was to found a group, but node " + witness
+                + " knows that group with another directory for node " + selfId + ". This node stops; it may be "
+                + "started again, and is then rebuilt by its peers before it votes");
+        }
+        if (hasSuccessor || core.role() == Role.LEADER) {
+            core.belonging().onSecondFounding();
+        } else {
+            core.belonging().onRemoved();
+        }
+    }
+
+    /**
+     * It takes us for a former run, or is one itself. Were we to name the run we take it for, and be wrong as well,
+     * each would refuse the other's greetings for ever.
+     */
+    private void greetAnyRun(int row, long nowNs) {
+        if (links.mayGreet(row, nowNs)) {
+            outbox.helloToAnyRun(row);
+        }
+    }
+
+    private void onMember(int version, EnvelopeDecoder envelope, int row, boolean isNewRun, long nowNs) {
+        final boolean isOfLevel1 = version < HelloDecoder.speaksSinceVersion();
+        final String address = isOfLevel1 ? "" : hello.at();
+        final int votersLength = isOfLevel1 ? 0 : hello.getVoters(voters, 0, voters.capacity());
+        credentials.onFlags(row, envelope.reserved());
+        credentials.onHello(row, isOfLevel1 ? 1 : hello.speaks(), hello.recovers() == BooleanType.YES,
+            isOfLevel1 ? Wish.NOTHING : hello.wish(), address);
+        core.belonging().onNewcomer(envelope.from(), credentials.wish(row) == Wish.TO_JOIN ? links.storeId(row) : 0);
+        addresses.onHello(envelope.from(), address);
+        if (version >= HelloDecoder.leaderAtSinceVersion()) {
+            final String leaderAt = hello.leaderAt();
+            lookForLeader(hello.leaderId(), leaderAt);
+            final int leaderRow = links.rowOf(hello.leaderId());
+            if (leaderRow >= 0 && !leaderAt.isEmpty() && leaderAt.equals(credentials.address(leaderRow))
+                && hello.configurationIndex() > configurations.newestIndex()
+                && seats.isKin(envelope.from(), hello.storeId())) {
+                seats.onVouchedFor(leaderRow);
+            }
+        }
+        if (!isOfLevel1 && hello.standingHere() == StandingHere.REMOVED) {
+            onVerdict(envelope);
+        }
+        final boolean votes = hello.votes() == BooleanType.YES;
+        final boolean recovers = hello.recovers() == BooleanType.YES;
+        trouble.onMember(row, votes, recovers);
+        if (isNewRun && recovers) { // it may vote again before it has told a leader here that it did not
+            core.onLoss(envelope.from(), hello.lastLogIndex(), nowNs);
+        }
+        if (recovers) {
+            tellOfVoters(envelope.from(), votersLength);
+        }
+        if (envelope.toBoot() == links.ownBoot()) { // an older run of ours may have voted after that was said
+            links.heard(row, nowNs);
+            core.onTermOf(envelope.from(), hello.term());
+            core.onMember(envelope.from(), hello.lastLogIndex(), hello.lastLogTerm(), votes, recovers);
+            outbox.votes(core.isVoter());
+        }
+    }
+
+    /**
+     * A peer follows this leader. One that has lost its directory, or joins, may know only peers that do not lead; and
+     * where both have moved, neither finds the other.
+     */
+    private void lookForLeader(int leader, String address) {
+        final boolean maybeMember =
+            links.rowOf(leader) >= 0 || mayComeFromAnybody() || hello.configurationIndex() > 0;
+        if (!address.isEmpty() && core.belonging().lacksLeader() && maybeMember) {
+            addresses.onLeader(leader, address);
+        }
+    }
+
+    private void tellOfVoters(int from, int length) {
+        long known = 0;
+        boolean strangers = false;
+        for (int at = 0; at < length; at += Short.BYTES) {
+            final int voter = voters.getShort(at, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
+            final int itsRow = links.rowOf(voter);
+            known |= itsRow < 0 ? 0 : 1L << itsRow;
+            strangers |= itsRow < 0 && voter != selfId;
+        }
+        core.belonging().onVoters(from, known, strangers);
+    }
+
+    /**
+     * A peer that knows a later run of this store than we are has met the original of which this is a copy. So has
+     * one that remembers more of former runs than this one has kept.
+     */
+    private void lookForCopies(EnvelopeDecoder envelope) {
+        final boolean laterRun = hello.knownBoot() != Links.UNKNOWN
+            && Links.isNoLaterRun(links.ownBoot(), hello.knownBoot());
+        final boolean kept = hello.olderCopy() == BooleanType.NO || envelope.toBoot() != links.ownBoot();
+        if (hello.knownStore() == storage.identity().storeId() && (laterRun || !kept)) {
+            storage.votes().demote(hello.knownBoot() >>> 32);
+            throw new RaftException("node " + envelope.from() + " knows a later state of this directory than it is in: "
+                + "it is an older copy, or there are two, and it has forgotten votes and entries. This node stops; it "
+                + "may be started again, and is then rebuilt by its peers before it votes");
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.balsa.raft.internal.peer;
+
+import java.nio.ByteOrder;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.HelloEncoder;
+import io.balsa.raft.wire.StandingHere;
+import io.balsa.raft.wire.Wish;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** What this node says of itself in its greetings: what it kept, how far it is, and what it wants to be. */
+public final class Introduction implements Outbox.Words {
+    private final RaftCore core;
+    private final Configurations configurations;
+    private final Credentials credentials;
+    private final Seats seats;
+    private final PeerAddresses addresses;
+    private final CountsWhen countsWhen;
+    private final boolean recovers;
+    private final String address;
+    private final long keptTerm;
+    private final long keptIndex;
+    private final UnsafeBuffer voters = new UnsafeBuffer(new byte[2 * Membership.MOST_MEMBERS * Short.BYTES]);
+
+    /**
+     * To be made when the node has just opened its storage: what there is now, the store has kept from its former runs,
+     * as far as it knows.
+     *
+     * @param recovers whether this node waits for the others, to go on without what may be lost
+     * @param address  where its peers find it
+     */
+    public Introduction(RaftCore core, Configurations configurations, Credentials credentials, Seats seats,
+                        PeerAddresses addresses, Identity identity, boolean recovers, String address) {
+        this.seats = seats;
+        this.core = core;
+        this.configurations = configurations;
+        this.credentials = credentials;
+        this.addresses = addresses;
+        this.recovers = recovers;
+        this.address = address;
+        countsWhen = Outbox.countsWhen(identity.durability());
+        keptTerm = switch (identity.standing()) {
+            case VOTER, REBUILDING -> core.currentTerm();
+            case FOLLOWER, VOTE_LOST, JOINING -> Links.NO_CLAIM;
+        };
+        keptIndex = identity.voter() ? core.persistedIndex() : Links.NO_CLAIM;
+    }
+
+    @Override
+    public void writeTo(HelloEncoder hello, int row, String advertised) {
+        final int leader = core.belonging().lacksLeader() ? addresses.contact() : core.belonging().leaderHeard();
+        hello.term(core.currentTerm()).keptTerm(keptTerm).keptIndex(keptIndex)
+            .lastLogIndex(core.lastIndex()).lastLogTerm(core.lastTerm())
+            .recovers(recovers ? BooleanType.YES : BooleanType.NO).countsWhen(countsWhen)
+            .speaks((short) credentials.ownLevel()).configurationIndex(configurations.newestIndex()).wish(wish())
+            .standingHere(seats.isRemoved(row) ? StandingHere.REMOVED : StandingHere.UNKNOWN)
+            .leaderId(Math.max(0, leader))
+            .advertised(advertised).at(address).putVoters(voters, 0, writeVoters())
+            .leaderAt(leader < 0 ? "" : addresses.addressOf(leader));
+    }
+
+    @Override
+    public long flags() {
+        final Members committed = (Members) configurations.at(configurations.committedIndex(core.commitIndex()));
+        return ((long) committed.level() << Credentials.LEVEL_SHIFT) | seats.flags();
+    }
+
+    private Wish wish() {
+        return core.belonging().asksToJoin() ? Wish.TO_JOIN
+            : core.belonging().asksToBeNamed() ? Wish.TO_BE_NAMED : Wish.NOTHING;
+    }
+
+    private int writeVoters() {
+        final Configuration newest = configurations.newest();
+        return write(newest.outgoing(), write(newest.voters(), 0));
+    }
+
+    private int write(int[] ids, int offset) {
+        int at = offset;
+        for (final int id : ids) {
+            voters.putShort(at, (short) id, ByteOrder.LITTLE_ENDIAN); // one that is in both sets is named twice
+            at += Short.BYTES;
+        }
+        return at;
+    }
+}

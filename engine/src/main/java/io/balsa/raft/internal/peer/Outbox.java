@@ -1,0 +1,509 @@
+package io.balsa.raft.internal.peer;
+
+import java.util.function.LongSupplier;
+
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.core.TermRuns;
+import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.AppendEntriesEncoder;
+import io.balsa.raft.wire.AppendPartEncoder;
+import io.balsa.raft.wire.AppendResultEncoder;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.ChangeAnswerEncoder;
+import io.balsa.raft.wire.ChangeRequestEncoder;
+import io.balsa.raft.wire.ChangeVerdict;
+import io.balsa.raft.wire.ClockEncoder;
+import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.ForwardEncoder;
+import io.balsa.raft.wire.ForwardRefusalEncoder;
+import io.balsa.raft.wire.HelloEncoder;
+import io.balsa.raft.wire.InstallSnapshotEncoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
+import io.balsa.raft.wire.ReadAnswerEncoder;
+import io.balsa.raft.wire.ReadQuestionEncoder;
+import io.balsa.raft.wire.ReadmissionEncoder;
+import io.balsa.raft.wire.RequestVoteEncoder;
+import io.balsa.raft.wire.SnapshotResultEncoder;
+import io.balsa.raft.wire.StandingHere;
+import io.balsa.raft.wire.TimeoutNowEncoder;
+import io.balsa.raft.wire.VoteEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Encodes what this node says and hands it to the transport. A frame that is not taken is lost, which Raft expects of
+ * any network; only {@link #appendEntries} and {@link #installSnapshot} tell their callers, who send it again.
+ */
+public final class Outbox implements Rows.Table {
+    /** What a node says of itself; see {@link Introduction}. */
+    public interface Words {
+        /** Adds them to a greeting for the peer in this row, {@code advertised} among them. */
+        void writeTo(HelloEncoder hello, int row, String advertised);
+
+        /** Returns the flags of a greeting that change while the node runs. */
+        default long flags() {
+            return 0;
+        }
+    }
+
+    /** The entry that one peer is sent in parts. */
+    private static final class LongEntry {
+        /** Made when the transport refuses a part: the log would read and verify the whole entry for each attempt. */
+        private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
+        /** 0 unless parts are left to send. */
+        private long index;
+        private long leaderTerm;
+        private long term;
+        private byte kind;
+        private int length;
+        private int sent;
+    }
+
+    /** In the reserved field of a Forward, which older programs leave 0: the sender reads a ForwardRefusal. */
+    public static final long TAKES_REFUSAL = 1;
+
+    private static final int ENTRY_OVERHEAD = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength()
+        + AppendEntriesEncoder.EntriesEncoder.commandHeaderLength();
+
+    private final Transport transport;
+    private final RaftLog log;
+    private final Links links;
+    private final StateChecks checks;
+    private final long clusterId;
+    private final int selfId;
+    private final long ownBoot;
+    private final long storeId;
+    private boolean voter;
+    private final String advertise;
+    private final int maxAppendFrame;
+    private final int maxSnapshotBytes;
+
+    private final UnsafeBuffer frame;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final HelloEncoder hello = new HelloEncoder();
+    private final RequestVoteEncoder requestVote = new RequestVoteEncoder();
+    private final TimeoutNowEncoder timeoutNow = new TimeoutNowEncoder();
+    private final VoteEncoder vote = new VoteEncoder();
+    private final AppendEntriesEncoder appendEntries = new AppendEntriesEncoder();
+    private final AppendPartEncoder appendPart = new AppendPartEncoder();
+    private final AppendResultEncoder appendResult = new AppendResultEncoder();
+    private final ReadmissionEncoder readmission = new ReadmissionEncoder();
+    private final ReadQuestionEncoder readQuestion = new ReadQuestionEncoder();
+    private final ReadAnswerEncoder readAnswer = new ReadAnswerEncoder();
+    private final ClockEncoder clock = new ClockEncoder();
+    private final ForwardEncoder forward = new ForwardEncoder();
+    private final ForwardRefusalEncoder forwardRefusal = new ForwardRefusalEncoder();
+    private final ChangeRequestEncoder changeRequest = new ChangeRequestEncoder();
+    private final ChangeAnswerEncoder changeAnswer = new ChangeAnswerEncoder();
+    private final InstallSnapshotEncoder installSnapshot = new InstallSnapshotEncoder();
+    private final SnapshotResultEncoder snapshotResult = new SnapshotResultEncoder();
+    private final RaftLog.EntryConsumer packEntry = this::packEntry;
+    private final RaftLog.EntryConsumer beginParts = this::beginParts;
+
+    private AppendEntriesEncoder.EntriesEncoder entries;
+    private long packed;
+    private int bytesSent;
+
+    private final LongEntry[] longEntries = new LongEntry[Rows.MAX];
+    private int partRow;
+    private int partsCode;
+
+    private LongSupplier durableIndex = () -> 0;
+    private Words introduction = (to, row, advertised) -> {
+        throw new IllegalStateException("this node has nothing to say of itself yet");
+    };
+    private boolean diskFull;
+    private long appliedIndex;
+    private long helloFlags;
+    private long refused;
+    private boolean spoken;
+
+    public Outbox(Transport transport, RaftLog log, Links links, StateChecks checks, long clusterId, int selfId,
+                  long ownBoot, long storeId, boolean voter, String advertise) {
+        this.transport = transport;
+        this.log = log;
+        this.links = links;
+        this.checks = checks;
+        this.clusterId = clusterId;
+        this.selfId = selfId;
+        this.ownBoot = ownBoot;
+        this.storeId = storeId;
+        this.voter = voter;
+        this.advertise = advertise;
+        maxAppendFrame = transport.maxFrameLength(Transport.APPEND);
+        maxSnapshotBytes = transport.maxFrameLength(Transport.SNAPSHOT) - MessageHeaderEncoder.ENCODED_LENGTH
+            - InstallSnapshotEncoder.BLOCK_LENGTH - InstallSnapshotEncoder.bytesHeaderLength();
+        frame = new UnsafeBuffer(new byte[Math.max(maxAppendFrame,
+            Math.max(transport.maxFrameLength(Transport.CONTROL), transport.maxFrameLength(Transport.SNAPSHOT)))]);
+        links.rows().register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        longEntries[row] = new LongEntry();
+    }
+
+    public void hello(int row, boolean answer) {
+        address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        greet(row, answer);
+    }
+
+    /** As {@link #hello}, but to whatever run is there: for a peer that may not be in the one we know. */
+    void helloToAnyRun(int row) {
+        address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(Links.UNKNOWN);
+        greet(row, false);
+    }
+
+    /** Tells this run of another directory than the row's that it is out, and whether it has a successor. */
+    void refusal(int row, long itsBoot, long itsStore, boolean isTaken) {
+        address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(itsBoot)
+            .reserved(helloFlags | introduction.flags() | (isTaken ? Seats.IS_TAKEN : 0));
+        hello.knownBoot(itsBoot).knownStore(itsStore).storeId(storeId).answer(BooleanType.YES)
+            .olderCopy(BooleanType.NO).votes(bool(voter));
+        introduction.writeTo(hello, row, advertise);
+        hello.standingHere(StandingHere.REMOVED);
+        send(row, Transport.CONTROL, hello.limit());
+    }
+
+    private void greet(int row, boolean answer) {
+        hello.envelope().reserved(helloFlags | introduction.flags());
+        hello.knownBoot(links.boot(row)).knownStore(links.storeId(row)).storeId(storeId).answer(bool(answer))
+            .olderCopy(bool(links.isOlderCopy(row))).votes(bool(voter));
+        introduction.writeTo(hello, row, advertise);
+        send(row, Transport.CONTROL, hello.limit());
+    }
+
+    /** Adds flags to greetings; see {@link Credentials#HAS_SESSIONS}. */
+    public void greetWith(long flags) {
+        helloFlags |= flags;
+    }
+
+    /** Whether this node votes and counts: said with every answer to a leader. */
+    public void votes(boolean does) {
+        voter = does;
+    }
+
+    /** Says this of itself from here on, in greetings, and how much of its log counts. */
+    public void introduceItself(Words words, LongSupplier itsDurableIndex) {
+        introduction = words;
+        durableIndex = itsDurableIndex;
+    }
+
+    static CountsWhen countsWhen(Durability durability) {
+        return switch (durability) {
+            case FORCED -> CountsWhen.FORCED;
+            case MEMORY_QUORUM -> CountsWhen.APPENDED;
+        };
+    }
+
+    public void readmission(int row, long term, long confirmedIndex) {
+        address(readmission.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        readmission.term(term).confirmedIndex(confirmedIndex);
+        send(row, Transport.CONTROL, readmission.limit());
+    }
+
+    /** Asks a leader up to where all is committed; it answers with the same number. */
+    public void readQuestion(int row, long number) {
+        address(readQuestion.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        readQuestion.number(number);
+        send(row, Transport.CONTROL, readQuestion.limit());
+    }
+
+    /** Sends what this node's clock shows, in milliseconds since 1970. */
+    public void clock(int row, long millis) {
+        address(clock.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        clock.millis(millis);
+        send(row, Transport.CONTROL, clock.limit());
+    }
+
+    /** Answers a ReadIndex request; a negative index says that this node does not lead. */
+    public void readAnswer(int row, long number, long readIndex) {
+        address(readAnswer.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        readAnswer.number(number).readIndex(readIndex);
+        send(row, Transport.CONTROL, readAnswer.limit());
+    }
+
+    /**
+     * Asks a peer for its vote.
+     *
+     * @param admits 0, or the peer's directory, where the newest configuration here has it for a voter's
+     */
+    public void requestVote(int row, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean handOver,
+                            long admits) {
+        address(requestVote.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        requestVote.term(term).lastLogIndex(lastLogIndex).lastLogTerm(lastLogTerm).preVote(bool(preVote))
+            .handOver(bool(handOver)).admits(admits);
+        send(row, Transport.CONTROL, requestVote.limit());
+    }
+
+    public void timeoutNow(int row, long term, long lastLogIndex, long lastLogTerm) {
+        address(timeoutNow.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        timeoutNow.term(term).lastLogIndex(lastLogIndex).lastLogTerm(lastLogTerm);
+        send(row, Transport.CONTROL, timeoutNow.limit());
+    }
+
+    public void vote(int row, long term, boolean granted, boolean preVote) {
+        address(vote.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        vote.term(term).granted(bool(granted)).preVote(bool(preVote));
+        send(row, Transport.CONTROL, vote.limit());
+    }
+
+    public void heartbeat(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
+        beginAppend(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
+        appendEntries.entriesCount(0);
+        send(row, Transport.CONTROL, appendEntries.limit());
+    }
+
+    public void appendSuccess(int row, long term, long round, long matchIndex, long verifiedIndex) {
+        address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(matchIndex));
+        appendResult.term(term).round(round).matchIndex(matchIndex).verifiedIndex(verifiedIndex).prevLogIndex(0)
+            .lastLogIndex(0).checkIndex(checks.checkIndex()).stateHash(checks.stateHash()).success(BooleanType.YES)
+            .voter(bool(voter)).diskFull(bool(diskFull)).runsCount(0);
+        send(row, Transport.CONTROL, appendResult.limit());
+    }
+
+    public void appendRejection(int row, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs) {
+        address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(lastLogIndex));
+        appendResult.term(term).round(round).matchIndex(0).verifiedIndex(0).prevLogIndex(prevLogIndex)
+            .lastLogIndex(lastLogIndex).checkIndex(checks.checkIndex()).stateHash(checks.stateHash())
+            .success(BooleanType.NO).voter(bool(voter)).diskFull(bool(diskFull));
+        final AppendResultEncoder.RunsEncoder group = appendResult.runsCount(runs.count());
+        for (int i = 0; i < runs.count(); i++) {
+            group.next().runTerm(runs.termOf(i)).firstIndex(runs.firstIndexOf(i));
+        }
+        send(row, Transport.CONTROL, appendResult.limit());
+    }
+
+    /** Sends a session entry to the leader, from this offset on. Returns the offset that the transport has reached. */
+    public int forward(int row, long ticket, byte[] entry, int offset) {
+        int sent = offset;
+        while (sent < entry.length) {
+            address(forward.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(TAKES_REFUSAL);
+            final int room = maxAppendFrame - forward.limit() - ForwardEncoder.partHeaderLength();
+            final int part = Math.min(room, entry.length - sent);
+            forward.ticket(ticket).entryLength(entry.length).partOffset(sent).putPart(entry, sent, part);
+            if (send(row, Transport.APPEND, forward.limit()) != Transport.ACCEPTED) {
+                break;
+            }
+            sent += part;
+        }
+        return sent;
+    }
+
+    /** Tells a peer that the log here lacks the memory for a session entry of its callers. */
+    public void forwardRefusal(int row, long origin, long ticket) {
+        address(forwardRefusal.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        forwardRefusal.origin(origin).ticket(ticket);
+        send(row, Transport.CONTROL, forwardRefusal.limit());
+    }
+
+    /** Asks the leader for a change of members. */
+    public void changeRequest(int row, long term, long ticket, long firstOpen, long turn, ChangeFields change) {
+        address(changeRequest.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        change.writeTo(changeRequest.term(term).ticket(ticket).firstOpen(firstOpen).turn(turn));
+        send(row, Transport.CONTROL, changeRequest.limit());
+    }
+
+    /** Answers such a request, in as many parts as it takes. */
+    public void changeAnswer(int row, long term, long ticket, ChangeVerdict verdict, long number, byte[] bytes) {
+        int sent = 0;
+        do {
+            address(changeAnswer.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+            final int room = maxAppendFrame - changeAnswer.limit() - ChangeAnswerEncoder.partHeaderLength();
+            final int part = Math.min(room, bytes.length - sent);
+            changeAnswer.term(term).ticket(ticket).number(number).verdict(verdict).wholeLength(bytes.length)
+                .partOffset(sent).putPart(bytes, sent, part);
+            sent += part;
+        } while (send(row, Transport.APPEND, changeAnswer.limit()) == Transport.ACCEPTED && sent < bytes.length);
+    }
+
+    /** As {@link Transport#undeliveredBytes}. */
+    public long undeliveredBytes(int row, int stream) {
+        return links.isKnown(row) ? transport.undeliveredBytes(links.id(row), stream) : 0;
+    }
+
+    /** How many bytes of a snapshot go into one message. */
+    public int maxSnapshotBytes() {
+        return maxSnapshotBytes;
+    }
+
+    /** Returns the transport's code. */
+    public int installSnapshot(int row, long term, Snapshot snapshot, long position, DirectBuffer bytes, int offset,
+                               int length) {
+        address(installSnapshot.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        installSnapshot.term(term).lastIncludedIndex(snapshot.index()).lastIncludedTerm(snapshot.term())
+            .stateHash(snapshot.stateHash()).contentHash(snapshot.contentHash()).length(snapshot.length())
+            .position(position).putBytes(bytes, offset, length);
+        return send(row, Transport.SNAPSHOT, installSnapshot.limit());
+    }
+
+    public void snapshotResult(int row, long term, long lastIncludedIndex, long contentHash, long position,
+                               long written) {
+        address(snapshotResult.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        snapshotResult.term(term).lastIncludedIndex(lastIncludedIndex).contentHash(contentHash).position(position)
+            .written(written);
+        send(row, Transport.CONTROL, snapshotResult.limit());
+    }
+
+    /** Said with every answer to a leader. */
+    public void diskIsFull(boolean full) {
+        diskFull = full;
+    }
+
+    /** Said with every answer to a leader. */
+    public void hasApplied(long index) {
+        appliedIndex = index;
+    }
+
+    /**
+     * Returns how many entries up to this index wait to be applied, plus one, since older programs send 0. The
+     * envelope's reserved field has 32 bits, too few for an index.
+     */
+    private long backlog(long heldIndex) {
+        return 1 + Math.clamp(heldIndex - appliedIndex, 0, EnvelopeEncoder.reservedMaxValue() - 1);
+    }
+
+    /**
+     * Sends entries {@code prevLogIndex + 1 .. lastIndex}, as many as one frame holds; a longer entry goes in parts.
+     *
+     * @return the transport's code, or {@link Transport#BACK_PRESSURED} while parts are still to be sent
+     */
+    public int appendEntries(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit,
+                             long lastIndex) {
+        beginAppend(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
+        packed = prevLogIndex;
+        if (lastIndex == prevLogIndex) {
+            appendEntries.entriesCount(0);
+        } else if (isHalfSent(row, term, prevLogIndex + 1)) {
+            return appendInParts(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
+        } else {
+            final long count =
+                Math.min(lastIndex - prevLogIndex, AppendEntriesEncoder.EntriesEncoder.countMaxValue());
+            entries = appendEntries.entriesCount((int) count);
+            log.read(prevLogIndex + 1, prevLogIndex + count, packEntry);
+            entries.resetCountToIndex();
+            if (packed == prevLogIndex) {
+                return appendInParts(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
+            }
+        }
+        bytesSent = appendEntries.limit();
+        return send(row, Transport.APPEND, appendEntries.limit());
+    }
+
+    /** The last entry that the last {@link #appendEntries} put into its frame. */
+    public long lastPacked() {
+        return packed;
+    }
+
+    /** The bytes of entries that the last {@link #appendEntries} sent. */
+    public int bytesSent() {
+        return bytesSent;
+    }
+
+    private boolean packEntry(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
+        if (appendEntries.limit() + ENTRY_OVERHEAD + length > maxAppendFrame) {
+            return false;
+        }
+        entries.next().entryTerm(term).kind(kind).putCommand(buffer, offset, length);
+        packed = index;
+        return true;
+    }
+
+    private int appendInParts(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
+        address(appendPart.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        appendPart.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
+            .leaderCommit(leaderCommit);
+        partRow = row;
+        final LongEntry entry = longEntries[row];
+        if (isHalfSent(row, term, prevLogIndex + 1)) {
+            sendParts(entry, entry.copy, 0);
+        } else {
+            entry.leaderTerm = term;
+            log.read(prevLogIndex + 1, prevLogIndex + 1, beginParts);
+        }
+        // Whoever asks again for an entry that has left, or was cut off, gets it from its first part.
+        entry.index = partsCode == Transport.BACK_PRESSURED ? prevLogIndex + 1 : 0;
+        if (partsCode == Transport.ACCEPTED) {
+            packed = prevLogIndex + 1;
+        }
+        return partsCode;
+    }
+
+    private boolean isHalfSent(int row, long leaderTerm, long index) {
+        return longEntries[row].index == index && longEntries[row].leaderTerm == leaderTerm;
+    }
+
+    private boolean beginParts(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
+        final LongEntry entry = longEntries[partRow];
+        entry.term = term;
+        entry.kind = kind;
+        entry.length = length;
+        entry.sent = 0;
+        sendParts(entry, buffer, offset);
+        if (partsCode == Transport.BACK_PRESSURED) {
+            entry.copy.putBytes(entry.sent, buffer, offset + entry.sent, length - entry.sent);
+        }
+        return true;
+    }
+
+    private void sendParts(LongEntry entry, DirectBuffer buffer, int offset) {
+        final int fixed = MessageHeaderEncoder.ENCODED_LENGTH + AppendPartEncoder.BLOCK_LENGTH;
+        final int room = maxAppendFrame - fixed - AppendPartEncoder.partHeaderLength();
+        while (entry.sent < entry.length) {
+            final int part = Math.min(room, entry.length - entry.sent);
+            appendPart.limit(fixed);
+            appendPart.entryTerm(entry.term).kind(entry.kind).commandLength(entry.length).partOffset(entry.sent)
+                .putPart(buffer, offset + entry.sent, part);
+            partsCode = send(partRow, Transport.APPEND, appendPart.limit());
+            if (partsCode != Transport.ACCEPTED) {
+                return;
+            }
+            entry.sent += part;
+        }
+        bytesSent = entry.length;
+    }
+
+    private void beginAppend(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
+        address(appendEntries.wrapAndApplyHeader(frame, 0, header).envelope(), row);
+        appendEntries.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
+            .leaderCommit(leaderCommit).agreedIndex(checks.agreedIndex()).agreedHash(checks.agreedHash())
+            .durableIndex(durableIndex.getAsLong());
+    }
+
+    private EnvelopeEncoder address(EnvelopeEncoder envelope, int row) {
+        return envelope.clusterId(clusterId).fromBoot(ownBoot).toBoot(links.boot(row)).from(selfId).to(links.id(row))
+            .reserved(0);
+    }
+
+    private int send(int row, int stream, int length) {
+        final int code = transport.offer(links.id(row), stream, frame, 0, length);
+        if (code == Transport.ACCEPTED) {
+            spoken = true;
+        } else {
+            refused++;
+        }
+        return code;
+    }
+
+    /** Whether the transport was given anything since this was last asked. */
+    public boolean hasSpoken() {
+        final boolean has = spoken;
+        spoken = false;
+        return has;
+    }
+
+    /** Frames the transport did not take so far. */
+    public long refused() {
+        return refused;
+    }
+
+    private static BooleanType bool(boolean value) {
+        return value ? BooleanType.YES : BooleanType.NO;
+    }
+}

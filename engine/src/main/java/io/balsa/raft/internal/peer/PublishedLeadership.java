@@ -1,0 +1,84 @@
+package io.balsa.raft.internal.peer;
+
+import io.balsa.raft.Leadership;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.internal.status.Members;
+
+/**
+ * Publishes the node's {@link Leadership} to all threads. The loop reports each change here first, so that a caller who
+ * sees an outcome or an event also sees the change behind it.
+ */
+public final class PublishedLeadership {
+    private static final int NO_LEADER = Outcome.Rejected.NO_LEADER;
+
+    private final RaftConfig config;
+    private final Links links;
+    private final Configurations configurations;
+    private volatile Leadership current;
+    private boolean ended;
+
+    /** Begins without a leader, in the recovered term and at the level of the recovered commit index. */
+    public PublishedLeadership(RaftConfig config, Links links, Configurations configurations, long term,
+                               long commitIndex) {
+        this.config = config;
+        this.links = links;
+        this.configurations = configurations;
+        current = new Leadership(config.nodeId(), term, NO_LEADER, "", levelAt(commitIndex));
+    }
+
+    /** Returns the newest value. Any thread. */
+    public Leadership get() {
+        return current;
+    }
+
+    public void onLeader(long term, int leaderId) {
+        publish(term, leaderId, current.level());
+    }
+
+    /** An unsafe recovery enters a term without a change of role. */
+    public void onTerm(long term) {
+        if (term > current.term()) {
+            onLeader(term, NO_LEADER);
+        }
+    }
+
+    /** A peer has sent a handshake, which may advertise another address. */
+    public void onHandshake() {
+        onLeader(current.term(), current.leaderId());
+    }
+
+    public void onCommit(long index) {
+        if (((Members) configurations.newest()).level() > current.level()) {
+            publish(current.term(), current.leaderId(), Math.max(current.level(), levelAt(index)));
+        }
+    }
+
+    /** Shows no leader from now on, also where a completion closes the node in the middle of a cycle. */
+    public void end() {
+        onLeader(current.term(), NO_LEADER);
+        ended = true;
+    }
+
+    private void publish(long term, int leaderId, int level) {
+        final Leadership last = current;
+        final String address = addressOf(leaderId);
+        if (!ended && (term != last.term() || leaderId != last.leaderId() || level != last.level()
+            || !address.equals(last.address()))) {
+            current = new Leadership(config.nodeId(), term, leaderId, address, level);
+        }
+    }
+
+    private String addressOf(int leaderId) {
+        if (leaderId == config.nodeId()) {
+            return config.advertise();
+        }
+        final int row = leaderId == NO_LEADER ? -1 : links.rowOf(leaderId);
+        return row < 0 ? "" : links.advertised[row];
+    }
+
+    private int levelAt(long index) {
+        return ((Members) configurations.at(index)).level();
+    }
+}

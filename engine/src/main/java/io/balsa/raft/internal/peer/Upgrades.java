@@ -1,0 +1,103 @@
+package io.balsa.raft.internal.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Membership.Member;
+import io.balsa.raft.spi.RaftLog;
+
+/**
+ * Decides, on the leader, to which level a group may rise. A higher level shuts older programs out, so every member
+ * must know it, and an operator must ask for it. Only a new group leaves level 1 by itself.
+ */
+public final class Upgrades {
+    /** In place of a member's level while it does not answer. */
+    private static final int SILENT = 0;
+
+    private final RaftCore core;
+    private final RaftLog log;
+    private final Links links;
+    private final Credentials credentials;
+    private final boolean isFounder;
+    /** Without no-ops a program expects only its own entries in the log. */
+    private final boolean writesOwnEntries;
+    /** A member that was silent for so long may have been replaced by an older program. */
+    private final long patienceNs;
+
+    /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
+    public Upgrades(RaftConfig config, RaftCore core, RaftLog log, Links links, Credentials credentials,
+                    boolean isFounder) {
+        this.core = core;
+        this.log = log;
+        this.links = links;
+        this.credentials = credentials;
+        this.isFounder = isFounder;
+        writesOwnEntries = config.noOpPerTerm();
+        patienceNs = config.electionTimeout().toNanos();
+    }
+
+    /** Returns the level that an upgrade reaches: the newest that this node knows. */
+    public int target() {
+        return credentials.ownLevel();
+    }
+
+    /** Returns the level to which these founders, which are at level 1, rise by themselves now; 1 if they stay. */
+    int levelOfNewGroup(int[] founders, long nowNs) {
+        int common = target();
+        int recent = 0;
+        for (final int founder : founders) {
+            final int row = links.rowOf(founder);
+            if (row >= 0 && credentials.committedLevel(row) > Levels.FIRST) {
+                return Levels.FIRST; // it belongs to an earlier founding, and naming it would let this one grow
+            }
+            common = Math.min(common, levelOf(founder, nowNs));
+            recent += (row < 0 ? isFounder : credentials.isFounder(row)) ? 1 : 0;
+        }
+        // A majority, since one member of an old group may have been wiped and started as a founder by mistake.
+        final boolean isNew = writesOwnEntries && recent > founders.length / 2;
+        return common > Levels.FIRST && (isNew || isJustFounded()) ? common : Levels.FIRST;
+    }
+
+    /**
+     * Returns whether the group is in its first leader's term, or its log holds only the first entries of leaders. It
+     * is then new, whichever version formatted its directories.
+     */
+    public boolean isJustFounded() {
+        return writesOwnEntries && log.firstIndex() == 1
+            && (core.termAt(1) == core.currentTerm() || eachTermHasOneEntry());
+    }
+
+    private boolean eachTermHasOneEntry() {
+        for (long index = core.lastIndex(); index > 1; index--) {
+            if (core.termAt(index) == core.termAt(index - 1)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Names each member that keeps the group from the {@link #target}, and why, as a part of a sentence. */
+    public List<String> obstacles(Membership members, long nowNs) {
+        final List<String> reasons = new ArrayList<>();
+        for (final Member member : members.members()) {
+            final int level = levelOf(member.id(), nowNs);
+            if (level < Math.max(target(), Levels.MEMBERS)) {
+                reasons.add("node " + member.id()
+                    + (level == SILENT ? " does not answer" : " knows level " + level + " only"));
+            }
+        }
+        return reasons;
+    }
+
+    private int levelOf(int member, long nowNs) {
+        final int row = links.rowOf(member);
+        if (row < 0) {
+            return credentials.ownLevel();
+        }
+        return links.isKnown(row) && !links.isSilent(row, patienceNs, nowNs) ? credentials.speaks(row) : SILENT;
+    }
+}

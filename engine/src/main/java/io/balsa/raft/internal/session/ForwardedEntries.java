@@ -1,0 +1,211 @@
+package io.balsa.raft.internal.session;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.call.AppendCheck;
+import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.peer.PartAssembly;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.wire.ForwardDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Appends, as leader, the session entries of all members. An entry that finds no room or no leader here is dropped:
+ * its member sends it again. Where the log lacks the memory for one, its member is told.
+ */
+public final class ForwardedEntries implements Rows.Table {
+    private static final int OWN = -1;
+    private static final int PER_CYCLE = 1024;
+
+    private final RaftConfig config;
+    private final RaftCore core;
+    private final RaftLog log;
+    private final Configurations configurations;
+    private final Rows rows;
+    private final Proposals<?> proposals;
+    private final Stages stages;
+    private final Credentials credentials;
+    private final Outbox outbox;
+    private final BooleanSupplier inUse;
+    private final Queue<Entry> queue = new ArrayDeque<>();
+    private final UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
+    private final PartAssembly[] assemblies = new PartAssembly[Rows.MAX];
+    private long queuedBytes;
+    private int arrived;
+    /** Bit {@code i}: the last frame of the peer in that row said {@link Outbox#TAKES_REFUSAL}. */
+    private long refusableRows;
+    private Refusals refusals = (origin, ticket, leaderId) -> {};
+
+    /** Hears of the entries of this member that a leader's log lacks the memory for. */
+    @FunctionalInterface
+    public interface Refusals {
+        void refused(long origin, long ticket, int leaderId);
+    }
+
+    /** Names its member by id, or {@link #OWN}: the row may be taken back while the entry waits. */
+    private record Entry(int member, byte[] bytes, long offeredNs) {
+    }
+
+    public ForwardedEntries(RaftConfig config, RaftCore core, RaftLog log, Configurations configurations, Rows rows,
+                            Proposals<?> proposals, Stages stages, Credentials credentials, Outbox outbox,
+                            BooleanSupplier inUse) {
+        this.outbox = outbox;
+        this.credentials = credentials;
+        this.inUse = inUse;
+        this.stages = stages;
+        this.config = config;
+        this.core = core;
+        this.log = log;
+        this.configurations = configurations;
+        this.rows = rows;
+        this.proposals = proposals;
+        rows.register(this);
+    }
+
+    public void tellRefusalsTo(Refusals listener) {
+        refusals = listener;
+    }
+
+    /** Takes a leader's refusal of an entry that this member has forwarded. */
+    public void onRefusal(long origin, long ticket, int leaderId) {
+        refusals.refused(origin, ticket, leaderId);
+    }
+
+    @Override
+    public void clear(int row) {
+        assemblies[row] = new PartAssembly();
+        refusableRows &= ~(1L << row);
+    }
+
+    /**
+     * Whether session entries may be written. The first one would stop the members that lack sessions, so it waits
+     * until none is known. Members that were never heard do not delay it: they are a minority, and may be gone.
+     */
+    boolean groupAllowsSessions() {
+        return ((Members) configurations.newest()).level() >= Levels.SESSIONS
+            && (inUse.getAsBoolean() || !credentials.someMemberLacksSessions());
+    }
+
+    boolean diskIsFull() {
+        return log.roomFor(0) == RaftLog.Room.DISK_FULL;
+    }
+
+    /** Takes a peer's frame, which ends at {@code end}. Returns false if it is malformed. */
+    public boolean onFrame(int row, ForwardDecoder frame, int end) {
+        final int offset = frame.limit() + ForwardDecoder.partHeaderLength();
+        final int length = offset <= end ? frame.partLength() : -1;
+        final int entryLength = frame.entryLength();
+        if (length < 0 || length > end - offset || entryLength < length || entryLength > log.maxCommandLength()
+            || frame.partOffset() < 0 || frame.partOffset() > entryLength - length) {
+            return false;
+        }
+        refusableRows = (frame.envelope().reserved() & Outbox.TAKES_REFUSAL) == 0 ? refusableRows & ~(1L << row)
+            : refusableRows | 1L << row;
+        if (length == entryLength) {
+            return offerWhole(row, frame.buffer(), offset, length);
+        }
+        final PartAssembly assembly = assemblies[row];
+        return !assembly.add(row, frame.envelope().fromBoot(), frame.ticket(), entryLength, frame.partOffset(),
+            frame.buffer(), offset, length) || offerWhole(row, assembly.buffer(), 0, entryLength);
+    }
+
+    private boolean offerWhole(int row, DirectBuffer buffer, int offset, int length) {
+        if (!new SessionEntry(buffer, offset, length).isWellFormed()) {
+            return false;
+        }
+        final byte[] entry = new byte[length];
+        buffer.getBytes(offset, entry);
+        arrived += offer(rows.id(row), entry) ? 1 : 0;
+        return true;
+    }
+
+    /** Takes an entry of this member; after {@link Proposals#drain}. Returns false if there is no room now. */
+    boolean offerOwn(byte[] entry) {
+        if (queue.isEmpty() && mayAppend() && proposals.roomFor(entry.length) == RaftLog.Room.YES) {
+            append(OWN, entry, stages.stamp());
+            return true;
+        }
+        return offer(OWN, entry);
+    }
+
+    private boolean mayAppend() {
+        return core.takesCommands() && groupAllowsSessions();
+    }
+
+    private boolean offer(int member, byte[] entry) {
+        if (queuedBytes + entry.length > config.proposalBytes()) {
+            return false;
+        }
+        queuedBytes += entry.length;
+        return queue.add(new Entry(member, entry, stages.stamp()));
+    }
+
+    /**
+     * Whether to poll again: since the last call, entries have filled a poll of so many frames, and this cycle can
+     * append more. Each comes in a frame of its own, and a burst should be replicated and forced as one batch.
+     */
+    public boolean expectsMore(int frames) {
+        final boolean wasFull = arrived >= frames;
+        arrived = 0;
+        return wasFull && queue.size() + frames <= PER_CYCLE;
+    }
+
+    public boolean areWaiting() {
+        return !queue.isEmpty();
+    }
+
+    /** Appends what the log has room for; after {@link Proposals#drain}. Returns how much was done. */
+    public int append() {
+        int done = 0;
+        for (; done < PER_CYCLE && !queue.isEmpty(); done++) {
+            if (mayAppend()) {
+                final RaftLog.Room room = proposals.roomFor(queue.peek().bytes.length); // writes the time, if due
+                if (room == RaftLog.Room.BUSY) {
+                    break;
+                }
+                if (room == RaftLog.Room.YES) {
+                    append(queue.peek().member, queue.peek().bytes, queue.peek().offeredNs);
+                } else if (room == null) {
+                    refuse(queue.peek());
+                }
+            }
+            queuedBytes -= queue.remove().bytes.length;
+        }
+        return done;
+    }
+
+    private void refuse(Entry entry) {
+        view.wrap(entry.bytes);
+        final SessionEntry refused = new SessionEntry(view, 0, entry.bytes.length);
+        if (entry.member == OWN) {
+            refusals.refused(refused.origin(), refused.ticket(), config.nodeId());
+            return;
+        }
+        final int row = rows.rowOf(entry.member);
+        if (row >= 0 && (refusableRows >>> row & 1) != 0) {
+            outbox.forwardRefusal(row, refused.origin(), refused.ticket());
+        }
+    }
+
+    private void append(int member, byte[] entry, long offeredNs) {
+        final long index = core.propose();
+        view.wrap(entry);
+        AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.SESSION, view, 0, entry.length));
+        stages.appended(index, offeredNs);
+        if (member != OWN) {
+            core.announceCommitTo(member); // its callers would otherwise wait for the next heartbeat
+        }
+    }
+}

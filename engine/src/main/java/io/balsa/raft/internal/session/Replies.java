@@ -1,0 +1,99 @@
+package io.balsa.raft.internal.session;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Holds the replies of one session, by rising sequence. Nearly all arrive at the end and leave at the front, where
+ * both take constant time.
+ */
+final class Replies {
+    private static final int LEAST_CAPACITY = 2;
+
+    private Reply[] slots = new Reply[LEAST_CAPACITY];
+    private int first;
+    private int end;
+
+    /** The reply to the command that was applied at {@code index}; {@code bytes} is null where the reply was. */
+    record Reply(long sequence, long index, byte[] bytes) {
+    }
+
+    int size() {
+        return end - first;
+    }
+
+    /** Returns the reply with this sequence, or null. */
+    Reply get(long sequence) {
+        final int place = placeOf(sequence);
+        return place < end && slots[place].sequence == sequence ? slots[place] : null;
+    }
+
+    /** Adds a reply whose sequence is new. */
+    void add(Reply reply) {
+        if (end == slots.length) {
+            resize();
+        }
+        final int place = placeOf(reply.sequence);
+        if (place < end) {
+            System.arraycopy(slots, place, slots, place + 1, end - place);
+        }
+        slots[place] = reply;
+        end++;
+    }
+
+    /** Removes and returns the first reply if its sequence is at most this one; otherwise returns null. */
+    Reply pollUpTo(long sequence) {
+        if (first == end || slots[first].sequence > sequence) {
+            return null;
+        }
+        final Reply reply = slots[first];
+        slots[first++] = null;
+        if (slots.length > LEAST_CAPACITY && size() < slots.length / 8) {
+            resize(); // the limits count replies, so idle sessions must give their slots back
+        } else if (first == end) {
+            first = 0;
+            end = 0;
+        }
+        return reply;
+    }
+
+    /** Returns a view, which is valid until the next change. */
+    List<Reply> asList() {
+        return Arrays.asList(slots).subList(first, end);
+    }
+
+    Replies copy() {
+        final Replies copy = new Replies();
+        copy.slots = slots.clone();
+        copy.first = first;
+        copy.end = end;
+        return copy;
+    }
+
+    /** Returns the first place whose sequence is at least this one, or {@link #end}. */
+    private int placeOf(long sequence) {
+        if (first == end || slots[end - 1].sequence < sequence) {
+            return end;
+        }
+        int low = first;
+        int high = end - 1;
+        while (low < high) {
+            final int middle = (low + high) >>> 1;
+            if (slots[middle].sequence < sequence) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private void resize() {
+        final int size = size();
+        final Reply[] resized = new Reply[Math.max(LEAST_CAPACITY, 2 * size)];
+        System.arraycopy(slots, first, resized, 0, size);
+        slots = resized;
+        first = 0;
+        end = size;
+    }
+}

@@ -1,0 +1,278 @@
+package io.balsa.raft.internal.session;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.SessionLimits;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateHash;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Timed;
+import org.agrona.DirectBuffer;
+
+/**
+ * Applies the command of a session to the program's state machine unless it was applied before. While sessions are
+ * open, a snapshot is {@link #MARK}, the {@link SessionTable} and the machine's state; otherwise that state alone.
+ */
+public class SessionMachine<R> implements StateMachine<R> {
+    private static final byte[] MARK = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
+
+    private final StateMachine<R> machine;
+    private final Codec<R> codec;
+    private final SessionLimits limits;
+    private final Answer answer = new Answer();
+    private SessionTable table = new SessionTable();
+    private volatile boolean inUse;
+
+    /**
+     * The outcome for the caller that an entry names, valid until the next entry is applied. Its reply is the
+     * machine's, or the id of a new session.
+     */
+    public static final class Answer {
+        private long origin;
+        private long ticket;
+        private SubmitOutcome<?> outcome;
+
+        private Answer set(long itsOrigin, long itsTicket, SubmitOutcome<?> itsOutcome) {
+            origin = itsOrigin;
+            ticket = itsTicket;
+            outcome = itsOutcome;
+            return this;
+        }
+
+        public long origin() {
+            return origin;
+        }
+
+        public long ticket() {
+            return ticket;
+        }
+
+        public SubmitOutcome<?> outcome() {
+            return outcome;
+        }
+    }
+
+    public SessionMachine(StateMachine<R> machine, Codec<R> codec, SessionLimits limits) {
+        this.machine = Objects.requireNonNull(machine, "machine");
+        this.codec = Objects.requireNonNull(codec, "replies");
+        this.limits = Objects.requireNonNull(limits, "limits");
+    }
+
+    /** The limits that this member asks for when it opens a session. */
+    public SessionLimits limits() {
+        return limits;
+    }
+
+    /** Whether the group is known to have used sessions. Any thread. */
+    public boolean isInUse() {
+        return inUse;
+    }
+
+    @Override
+    public R apply(long index, long term, DirectBuffer command, int offset, int length) {
+        return machine.apply(index, term, command, offset, length);
+    }
+
+    public Answer apply(long index, long term, SessionEntry entry) {
+        inUse = true;
+        return answer.set(entry.origin(), entry.ticket(), entry.opens()
+            ? new SubmitOutcome.Applied<>(index, table.open(index, entry.origin(), entry.ticket(), entry.limits()))
+            : applyOnce(index, term, entry));
+    }
+
+    private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry) {
+        final CommandId id = entry.id();
+        final SessionTable.Session session = table.use(id, index);
+        if (session == null) {
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED);
+        }
+        if (id.sequence() < session.firstUnanswered()) {
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
+        }
+        final Replies.Reply earlier = session.reply(id.sequence());
+        if (earlier != null) {
+            return repeat(earlier);
+        }
+        final R reply = machine.apply(index, term, entry.buffer(), entry.offset() + SessionEntry.COMMAND_HEADER,
+            entry.length() - SessionEntry.COMMAND_HEADER);
+        table.keep(session, new Replies.Reply(id.sequence(), index, reply == null ? null : encode(reply)));
+        return new SubmitOutcome.Applied<>(index, reply);
+    }
+
+    private byte[] encode(R reply) {
+        try {
+            return codec.encode(reply);
+        } catch (RuntimeException unwritable) { // the state is sound, and only a repetition needs the bytes
+            return SessionTable.LOST;
+        }
+    }
+
+    private SubmitOutcome<R> repeat(Replies.Reply earlier) {
+        if (earlier.bytes() == SessionTable.LOST) {
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
+        }
+        try {
+            return new SubmitOutcome.Applied<>(earlier.index(),
+                earlier.bytes() == null ? null : codec.decode(earlier.bytes().clone()));
+        } catch (RuntimeException unreadable) { // from a newer member's snapshot; the state is sound all the same
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
+        }
+    }
+
+    /** The digest that members compare: none where the machine has none, since equal sessions prove no equal state. */
+    public long comparedHash() {
+        final long hash = machine.stateHash();
+        return hash == NO_HASH ? NO_HASH : withSessions(hash);
+    }
+
+    /** Returns the digest of the sessions and of a machine with this digest. */
+    public long withSessions(long hash) {
+        return table.isEmpty() ? hash : StateHash.of(hash, table.digest());
+    }
+
+    @Override
+    public long stateHash() {
+        return withSessions(machine.stateHash());
+    }
+
+    @Override
+    public int stateHashVersion() {
+        return machine.stateHashVersion();
+    }
+
+    @Override
+    public void onLevel(int level) {
+        machine.onLevel(level);
+    }
+
+    @Override
+    public String describe(DirectBuffer command, int offset, int length) {
+        return machine.describe(command, offset, length);
+    }
+
+    @Override
+    public Optional<View> freeze() {
+        final boolean hasSessions = !table.isEmpty();
+        final View sessions = table.freeze();
+        final View header = out -> {
+            out.write(MARK);
+            sessions.writeTo(out);
+        };
+        return machine.freeze().map(state -> new WithSessions(header, hasSessions, state));
+    }
+
+    private record WithSessions(View header, boolean hasSessions, View state) implements View {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            if (hasSessions) {
+                header.writeTo(out);
+                state.writeTo(out);
+            } else {
+                final MarkGuard guard = new MarkGuard(out, header);
+                state.writeTo(guard);
+                guard.release();
+            }
+        }
+
+        @Override
+        public boolean canWait() {
+            return state.canWait();
+        }
+
+        @Override
+        public void release() {
+            state.release();
+        }
+    }
+
+    @Override
+    public void restore(InputStream state) throws IOException {
+        machine.restore(restoreSessions(state));
+    }
+
+    @Override
+    public Optional<String> restoreWithLosses(InputStream state) throws IOException {
+        return machine.restoreWithLosses(restoreSessions(state));
+    }
+
+    /** Returns the rest of the snapshot, which is the machine's. */
+    private InputStream restoreSessions(InputStream state) throws IOException {
+        final PushbackInputStream in = new PushbackInputStream(state, MARK.length);
+        final byte[] first = in.readNBytes(MARK.length);
+        if (Arrays.equals(first, MARK)) {
+            table = SessionTable.read(new DataInputStream(in));
+        } else {
+            table = new SessionTable();
+            in.unread(first);
+        }
+        inUse = inUse || !table.isEmpty();
+        return in;
+    }
+
+    /** Holds back the first bytes of a state, and puts a header before them if they equal the mark. */
+    private static final class MarkGuard extends OutputStream {
+        private final OutputStream out;
+        private final View header;
+        private int matched;
+        private boolean released;
+
+        MarkGuard(OutputStream out, View header) {
+            this.out = out;
+            this.header = header;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            if (!released && matched < MARK.length && MARK[matched] == (byte) value) {
+                matched++;
+            } else {
+                release();
+                out.write(value);
+            }
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            int done = 0;
+            while (!released && done < length) {
+                write(bytes[offset + done++]);
+            }
+            out.write(bytes, offset + done, length - done);
+        }
+
+        void release() throws IOException {
+            if (!released) {
+                released = true;
+                if (matched == MARK.length) {
+                    header.writeTo(out);
+                }
+                out.write(MARK, 0, matched);
+            }
+        }
+    }
+
+    /** The same around a machine that is told the time. */
+    public static final class WithTime<R> extends SessionMachine<R> implements Timed.Delegate {
+        private final Timed timed;
+
+        public WithTime(StateMachine<R> machine, Codec<R> codec, SessionLimits limits) {
+            super(machine, codec, limits);
+            timed = (Timed) machine;
+        }
+
+        @Override
+        public Timed timed() {
+            return timed;
+        }
+    }
+}

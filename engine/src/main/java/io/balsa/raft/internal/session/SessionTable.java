@@ -1,0 +1,267 @@
+package io.balsa.raft.internal.session;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.SessionLimits;
+import io.balsa.raft.internal.session.Replies.Reply;
+import io.balsa.raft.spi.StateHash;
+import io.balsa.raft.spi.StateMachine;
+
+/**
+ * Holds the open sessions and their replies. Every change follows from the log alone. A snapshot has, big endian:
+ *
+ * <pre>
+ *  | version 1 | limit of sessions 4 | limit of replies 4 | count 4 | sessions, least recently used first |
+ *  session   | id 8 | opener 8 | index of last use 8 | firstUnanswered 8 | count 4 | replies, by sequence |
+ *  reply     | sequence 8 | index 8 | length 4, -1 for null, -2 for lost | bytes |
+ * </pre>
+ *
+ * The digest leaves out the bytes of replies: a newer version of a program may encode more in them.
+ *
+ * <p>A freeze copies one array of references. A session that a freeze has seen stays as it is: its next use copies it.
+ */
+final class SessionTable {
+    /** In place of the bytes of a reply that could not be encoded; compared by identity. */
+    static final byte[] LOST = new byte[0];
+
+    private static final int VERSION = 1;
+    private static final int NULL = -1;
+    private static final int LOST_LENGTH = -2;
+
+    /** Least recently used first: {@code get} counts as a use. */
+    private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Long, Long> idByOpener = new HashMap<>();
+    /** The same sessions in no order, without gaps. */
+    private final List<Session> packed = new ArrayList<>();
+    private long freezes;
+    private SessionLimits limits = SessionLimits.DEFAULT;
+    private int replyCount;
+    /** The last of {@link #sessions}, or null. It spares most commands the look-up. */
+    private Session newest;
+    private long sum;
+
+    /** One client's session, opened by the request that {@code opener} names. Only the table changes it. */
+    static final class Session {
+        private final long id;
+        private final long opener;
+        private final Replies replies;
+        private long usedIndex;
+        private long firstUnanswered;
+        /** Where it is in {@code packed}. */
+        private int place;
+        /** How many freezes came before it was made. */
+        private long freezes;
+
+        private Session(long id, long opener, long usedIndex, long firstUnanswered) {
+            this(id, opener, usedIndex, firstUnanswered, new Replies());
+        }
+
+        private Session(long id, long opener, long usedIndex, long firstUnanswered, Replies replies) {
+            this.replies = replies;
+            this.id = id;
+            this.opener = opener;
+            this.usedIndex = usedIndex;
+            this.firstUnanswered = firstUnanswered;
+        }
+
+        long firstUnanswered() {
+            return firstUnanswered;
+        }
+
+        /** Returns the reply that is kept for this sequence, or null. */
+        Reply reply(long sequence) {
+            return replies.get(sequence);
+        }
+
+        private long digest() {
+            return StateHash.of(StateHash.of(id, usedIndex), firstUnanswered);
+        }
+
+        private long digest(Reply reply) {
+            return StateHash.of(id, StateHash.of(reply.sequence(), reply.index()));
+        }
+    }
+
+    boolean isEmpty() {
+        return sessions.isEmpty();
+    }
+
+    /**
+     * Returns the positive id of this request's session, and opens it if needed. The id depends on the index, so a late
+     * copy of the request cannot revive a session that has expired.
+     */
+    long open(long index, long origin, long ticket, SessionLimits newLimits) {
+        final long opener = StateHash.of(origin, ticket);
+        if (idByOpener.containsKey(opener)) {
+            return idByOpener.get(opener);
+        }
+        long id = StateHash.of(origin, index) >>> 2 | 1;
+        while (sessions.containsKey(id)) {
+            id++;
+        }
+        limits = newLimits;
+        add(new Session(id, opener, index, 1));
+        expire();
+        return id;
+    }
+
+    /** Marks the command's session as used and discards the replies that it gives up. Null: there is no session. */
+    Session use(CommandId id, long index) {
+        final Session found = newest != null && newest.id == id.session() ? newest : sessions.get(id.session());
+        if (found == null) {
+            return null;
+        }
+        final Session session = found.freezes == freezes ? found : thaw(found);
+        newest = session;
+        sum -= session.digest();
+        session.usedIndex = index;
+        session.firstUnanswered = Math.max(session.firstUnanswered, id.firstUnanswered());
+        sum += session.digest();
+        discardUpTo(session, session.firstUnanswered - 1);
+        return session;
+    }
+
+    /** Puts a copy in place of a session that a snapshot may still read. */
+    private Session thaw(Session frozen) {
+        final Session copy =
+            new Session(frozen.id, frozen.opener, frozen.usedIndex, frozen.firstUnanswered, frozen.replies.copy());
+        copy.place = frozen.place;
+        copy.freezes = freezes;
+        packed.set(copy.place, copy);
+        sessions.put(copy.id, copy);
+        return copy;
+    }
+
+    /** Keeps a reply. Sessions may expire for it, its own too. */
+    void keep(Session session, Reply reply) {
+        session.replies.add(reply);
+        sum += session.digest(reply);
+        replyCount++;
+        expire();
+    }
+
+    private void add(Session session) {
+        session.place = packed.size();
+        session.freezes = freezes;
+        packed.add(session);
+        sessions.put(session.id, session);
+        newest = session;
+        idByOpener.put(session.opener, session.id);
+        sum += session.digest();
+    }
+
+    private void expire() {
+        while (sessions.size() > limits.sessions()) {
+            remove(sessions.firstEntry().getValue());
+        }
+        while (replyCount > limits.replies()) {
+            remove(Collections.max(sessions.values(),
+                Comparator.<Session>comparingInt(one -> one.replies.size()).thenComparingLong(one -> -one.usedIndex)));
+        }
+    }
+
+    private void remove(Session session) {
+        sessions.remove(session.id);
+        newest = null;
+        idByOpener.remove(session.opener);
+        sum -= session.digest();
+        for (final Reply reply : session.replies.asList()) {
+            sum -= session.digest(reply);
+        }
+        replyCount -= session.replies.size();
+        final Session last = packed.getLast();
+        last.place = session.place;
+        packed.set(last.place, last);
+        packed.removeLast();
+    }
+
+    private void discardUpTo(Session session, long last) {
+        for (Reply reply = session.replies.pollUpTo(last); reply != null; reply = session.replies.pollUpTo(last)) {
+            sum -= session.digest(reply);
+            replyCount--;
+        }
+    }
+
+    long digest() {
+        return StateHash.of(sum, StateHash.of(limits.sessions(), limits.replies()));
+    }
+
+    /** Returns the table as it is now. The view sorts the sessions by their last use, on the thread that writes it. */
+    StateMachine.View freeze() {
+        final SessionLimits frozenLimits = limits;
+        final List<Session> frozen = new ArrayList<>(packed);
+        freezes++;
+        return stream -> {
+            final DataOutputStream out = new DataOutputStream(stream);
+            out.writeByte(VERSION);
+            out.writeInt(frozenLimits.sessions());
+            out.writeInt(frozenLimits.replies());
+            out.writeInt(frozen.size());
+            final List<Session> byUse = new ArrayList<>(frozen);
+            byUse.sort(Comparator.comparingLong(one -> one.usedIndex));
+            for (final Session session : byUse) {
+                write(session, out);
+            }
+        };
+    }
+
+    private static void write(Session session, DataOutputStream out) throws IOException {
+        out.writeLong(session.id);
+        out.writeLong(session.opener);
+        out.writeLong(session.usedIndex);
+        out.writeLong(session.firstUnanswered);
+        out.writeInt(session.replies.size());
+        for (final Reply reply : session.replies.asList()) {
+            final byte[] bytes = reply.bytes();
+            out.writeLong(reply.sequence());
+            out.writeLong(reply.index());
+            out.writeInt(bytes == null ? NULL : bytes == LOST ? LOST_LENGTH : bytes.length);
+            if (bytes != null) {
+                out.write(bytes);
+            }
+        }
+    }
+
+    static SessionTable read(DataInputStream in) throws IOException {
+        final int version = in.readUnsignedByte();
+        if (version != VERSION) {
+            throw new IOException("its sessions are of version " + version + ", this program reads " + VERSION);
+        }
+        final SessionTable table = new SessionTable();
+        table.limits = new SessionLimits(in.readInt(), in.readInt());
+        for (int sessionsLeft = in.readInt(); sessionsLeft > 0; sessionsLeft--) {
+            final Session session = new Session(in.readLong(), in.readLong(), in.readLong(), in.readLong());
+            table.add(session);
+            for (int repliesLeft = in.readInt(); repliesLeft > 0; repliesLeft--) {
+                table.keep(session, new Reply(in.readLong(), in.readLong(), readBytes(in)));
+            }
+        }
+        return table;
+    }
+
+    private static byte[] readBytes(DataInputStream in) throws IOException {
+        final int length = in.readInt();
+        if (length == NULL) {
+            return null;
+        }
+        if (length == LOST_LENGTH) {
+            return LOST;
+        }
+        final byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException("it ends within a reply");
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,151 @@
+package io.balsa.raft.internal.session;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.SubmitOutcome;
+
+/** One submitted command, or one request for a session. The mutable fields belong to the loop. */
+public final class Submission<T> {
+    private enum Stage { WAITING, SENT, WITHDRAWN }
+
+    /** The command behind room for its header; null for a request for a session. */
+    final byte[] command;
+    /** Null where the member's own session is to name the command. */
+    final CommandId id;
+    final long timeoutNs;
+    public final CompletableFuture<SubmitOutcome<T>> outcome = new CompletableFuture<>();
+    private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
+    /** The thread in {@link #await}, or null. It parks by itself, which costs less than waiting in the future. */
+    private volatile Thread waiter;
+
+    long takenNs;
+    long ticket;
+    /** The member's own session when {@link #entry} was made. */
+    long session;
+    byte[] entry;
+    /** How much of the entry the present attempt has sent. */
+    int sentBytes;
+    /** {@link LeaderRoute#forwardedBytes} after the last of them. */
+    long routeBytes;
+    /** When the entry was last known to be on its way to the leader. */
+    long sentNs;
+    int attempts;
+    /** How often the whole entry was sent, to whichever leader. */
+    int copies;
+    /** Where the leader's log ended when the present attempt became overdue. */
+    long backlogIndex;
+    /** Whether a snapshot may cover its entry, which this member then never saw. */
+    boolean mayBeInSnapshot;
+
+    private Submission(CommandId id, byte[] command, Duration timeout) {
+        this.id = id;
+        this.command = command;
+        timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+    }
+
+    public static Submission<Long> ofSession(Duration timeout) {
+        return new Submission<>(null, null, timeout);
+    }
+
+    public static <R> Submission<R> of(byte[] command, Duration timeout) {
+        return new Submission<>(null, SessionEntry.unnamed(command), timeout);
+    }
+
+    public static <R> Submission<R> of(CommandId id, byte[] command, Duration timeout) {
+        return new Submission<>(Objects.requireNonNull(id, "id"), SessionEntry.unnamed(command), timeout);
+    }
+
+    boolean usesOwnSession() {
+        return command != null && id == null;
+    }
+
+    /** The length of its entry, at most. */
+    long bytes() {
+        return command == null ? SessionEntry.COMMAND_HEADER : command.length;
+    }
+
+    /** Returns whether it may be sent. From the first true on it cannot be rejected. */
+    boolean claimForSending() {
+        return !outcome.isDone() && stage.compareAndExchange(Stage.WAITING, Stage.SENT) != Stage.WITHDRAWN;
+    }
+
+    /** Ends the wait, unless there is an outcome already. Any thread. */
+    void abandon(SubmitOutcome.Reason ifUnsent, SubmitOutcome.Cause ifSent) {
+        outcome.complete(stage.compareAndExchange(Stage.WAITING, Stage.WITHDRAWN) == Stage.SENT
+            ? new SubmitOutcome.Unknown<>(ifSent) : new SubmitOutcome.Rejected<>(ifUnsent));
+        wakeWaiter();
+    }
+
+    @SuppressWarnings("unchecked") // the ticket ties the answer to this submission's entry
+    void answer(SubmitOutcome<?> answer) {
+        outcome.complete((SubmitOutcome<T>) answer);
+        wakeWaiter();
+    }
+
+    private void wakeWaiter() {
+        final Thread thread = waiter;
+        if (thread != Thread.currentThread()) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** Waits for the outcome, in the caller's thread. */
+    public SubmitOutcome<T> await(Supplier<SubmitOutcome.Reason> obstacle) {
+        waiter = Thread.currentThread(); // before the first look: the loop either sees it, or has answered
+        final long startNs = System.nanoTime();
+        for (boolean isFirst = true; !outcome.isDone(); isFirst = false) {
+            final long waitedNs = isFirst ? 0 : System.nanoTime() - startNs;
+            if (Thread.currentThread().isInterrupted()) {
+                abandon(SubmitOutcome.Reason.INTERRUPTED, SubmitOutcome.Cause.INTERRUPTED);
+            } else if (waitedNs >= timeoutNs) {
+                abandon(obstacle.get(), SubmitOutcome.Cause.TIMEOUT);
+            } else if (Thread.currentThread() instanceof ForkJoinWorkerThread) {
+                parkInPool(timeoutNs - waitedNs);
+            } else {
+                LockSupport.parkNanos(this, timeoutNs - waitedNs);
+            }
+        }
+        waiter = null;
+        return outcome.join();
+    }
+
+    /** Parks so that the worker's pool can start another one meanwhile. */
+    private void parkInPool(long nanos) {
+        final ForkJoinPool.ManagedBlocker blocker = new ForkJoinPool.ManagedBlocker() {
+            @Override
+            public boolean block() {
+                parkUnlessDone(nanos);
+                return true;
+            }
+
+            @Override
+            public boolean isReleasable() {
+                return outcome.isDone();
+            }
+        };
+        try {
+            ForkJoinPool.managedBlock(blocker);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RejectedExecutionException e) { // the pool may not grow, but the command is under way
+            parkUnlessDone(nanos);
+        }
+    }
+
+    /** Looks again first, since starting a worker may have used up the wake-up. */
+    private void parkUnlessDone(long nanos) {
+        if (!outcome.isDone()) {
+            LockSupport.parkNanos(this, nanos);
+        }
+    }
+}

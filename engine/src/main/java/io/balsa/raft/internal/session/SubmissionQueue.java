@@ -1,0 +1,89 @@
+package io.balsa.raft.internal.session;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.call.CallMeters;
+import io.balsa.raft.internal.thread.Mailbox;
+
+/** Carries submissions from any thread to the loop, and bounds the number and bytes of those without an outcome. */
+final class SubmissionQueue {
+    private final RaftConfig config;
+    private final CallMeters meters;
+    private final Mailbox<Submission<?>> queue = new Mailbox<>(this::refuse);
+    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile boolean refusing;
+
+    SubmissionQueue(RaftConfig config, CallMeters meters) {
+        this.meters = meters;
+        this.config = config;
+    }
+
+    /** Takes a submission or rejects it. */
+    void offer(Submission<?> submission) {
+        if (submission.bytes() > config.maxCommandBytes()) {
+            reject(submission, SubmitOutcome.Reason.TOO_LARGE);
+            return;
+        }
+        if (refusing) {
+            reject(submission, SubmitOutcome.Reason.STOPPED);
+            return;
+        }
+        final int allCount = count.incrementAndGet();
+        final long allBytes = bytes.addAndGet(submission.bytes());
+        if (refusing) { // read again after counting: the loop either waits for this one, or it is refused here
+            refuse(submission);
+            return;
+        }
+        if (allCount > config.maxPending() || allBytes > config.proposalBytes()) {
+            release(submission);
+            reject(submission, queue.isClosed() ? SubmitOutcome.Reason.STOPPED : SubmitOutcome.Reason.OVERLOADED);
+            return;
+        }
+        queue.post(submission);
+    }
+
+    private void reject(Submission<?> submission, SubmitOutcome.Reason reason) {
+        submission.answer(new SubmitOutcome.Rejected<>(reason));
+        count(submission);
+    }
+
+    /** Adds a submission's outcome to the metrics. */
+    void count(Submission<?> submission) {
+        if (submission.outcome.state() == Future.State.SUCCESS) { // a caller of the agent may have cancelled it
+            meters.submitted(submission.outcome.resultNow());
+        }
+    }
+
+    /** How many have no outcome yet. */
+    int size() {
+        return count.get();
+    }
+
+    /** Returns the next submission, or null. The loop owes it a {@link #release}. */
+    Submission<?> poll() {
+        return queue.poll();
+    }
+
+    void release(Submission<?> submission) {
+        count.decrementAndGet();
+        bytes.addAndGet(-submission.bytes());
+    }
+
+    void refuseMore() {
+        refusing = true;
+    }
+
+    void stop() {
+        queue.close();
+    }
+
+    private void refuse(Submission<?> submission) {
+        release(submission);
+        reject(submission, SubmitOutcome.Reason.STOPPED);
+    }
+}

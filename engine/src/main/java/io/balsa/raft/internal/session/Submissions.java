@@ -1,0 +1,317 @@
+package io.balsa.raft.internal.session;
+
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Queue;
+import java.util.stream.Stream;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SessionLimits;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.call.CallMeters;
+import io.balsa.raft.internal.status.Stages;
+
+/**
+ * Sends this member's submissions to the leader until they are applied here. The leader sends no answer: the member
+ * recognises its entries in the log, and its own state machine computes the reply. Repeating an entry is always safe,
+ * so each is sent again to a new leader, and after a silence. Belongs to the loop, except where it says otherwise.
+ */
+public final class Submissions {
+    private static final long NO_SESSION = 0;
+    private static final int PER_CYCLE = 1024;
+    private static final int MOST_DOUBLINGS = 3;
+    /** The member's own session keeps at most one in so many of the replies that the limits allow. */
+    private static final int SHARES = 16;
+    private static final long TELL_EVERY_NS = 10_000_000_000L;
+
+    private final SubmissionQueue queue;
+    private final LeaderRoute route;
+    private final SessionLimits limits;
+    private final Stages stages;
+    private final int nodeId;
+    private final long origin;
+    private final long resendNs;
+    /** Those that wait for the member's own session, or for room in it. */
+    private final Queue<Submission<?>> held = new ArrayDeque<>();
+    /** Those that have an entry, by rising ticket. */
+    private final LinkedHashMap<Long, Submission<?>> pending = new LinkedHashMap<>();
+    /** Those of them that are to be sent, or sent again. */
+    private final Queue<Submission<?>> unsent = new ArrayDeque<>();
+    private long lastTicket;
+    private long ownSession = NO_SESSION;
+    /** The request for the member's own session while it is under way, else null. */
+    private Submission<Long> opening;
+    private long cycleNs;
+    private volatile Refusal refusal;
+
+    /** Another member's refusal, as leader, of a command of so many bytes. */
+    public record Refusal(int leaderId, int commandBytes, long atNs) {
+        public String describe() {
+            return "the leader, node " + leaderId + ", has no memory for a submitted command of " + commandBytes
+                + " bytes, which ends at once as Unknown(TIMEOUT). Pause before repeating it, and give that node's JVM"
+                + " more direct memory (-XX:MaxDirectMemorySize, by default as much as -Xmx)";
+        }
+    }
+
+    /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
+    public Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin, CallMeters meters,
+                       Stages stages) {
+        this.stages = stages;
+        this.route = route;
+        this.limits = limits;
+        this.origin = origin;
+        nodeId = config.nodeId();
+        queue = new SubmissionQueue(config, meters);
+        resendNs = config.electionTimeout().toNanos();
+    }
+
+    /** Takes a submission or rejects it, and returns it. Any thread. */
+    public <T> Submission<T> offer(Submission<T> submission) {
+        queue.offer(submission);
+        return submission;
+    }
+
+    /** Rejects new submissions from now on. Those that were taken go on. Any thread. */
+    public void refuseMore() {
+        queue.refuseMore();
+    }
+
+    /** Why a submission that is still unsent has had to wait. Any thread. */
+    public SubmitOutcome.Reason obstacle() {
+        return route.obstacle();
+    }
+
+    /** Takes new submissions and sends what is due. Returns how much was done. */
+    public int doWork(long nowNs) {
+        cycleNs = nowNs;
+        final int taken = take(nowNs);
+        releaseHeld();
+        if (pending.isEmpty()) {
+            unsent.clear();
+            return taken;
+        }
+        if (route.update()) {
+            unsent.clear();
+            for (final Submission<?> submission : pending.values()) {
+                submission.attempts = 0;
+                schedule(submission);
+            }
+        }
+        int sent = 0;
+        while (sent < PER_CYCLE && route.isOpen() && !unsent.isEmpty() && send(unsent.peek(), nowNs)) {
+            unsent.remove();
+            sent++;
+        }
+        return taken + sent;
+    }
+
+    private int take(long nowNs) {
+        for (int taken = 0; taken < PER_CYCLE; taken++) {
+            final Submission<?> submission = queue.poll();
+            if (submission == null) {
+                return taken;
+            }
+            submission.takenNs = nowNs;
+            if (route.isOut()) {
+                queue.release(submission);
+                submission.abandon(SubmitOutcome.Reason.NO_LEADER, SubmitOutcome.Cause.TIMEOUT);
+                queue.count(submission);
+            } else if (submission.usesOwnSession()) {
+                held.add(submission);
+            } else {
+                begin(submission);
+            }
+        }
+        return PER_CYCLE;
+    }
+
+    private void releaseHeld() {
+        if (!held.isEmpty() && ownSession == NO_SESSION && opening == null) {
+            opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
+            begin(opening);
+        }
+        while (!held.isEmpty() && ownSession != NO_SESSION
+            && (pending.isEmpty() || lastTicket + 1 - pending.firstEntry().getKey() < limits.replies() / SHARES)) {
+            begin(held.remove());
+        }
+    }
+
+    private void begin(Submission<?> submission) {
+        final long ticket = ++lastTicket;
+        pending.put(ticket, submission);
+        submission.ticket = ticket;
+        submission.session = ownSession;
+        if (submission.command == null) {
+            submission.entry = SessionEntry.open(origin, ticket, limits);
+        } else {
+            final CommandId id = submission.usesOwnSession()
+                ? new CommandId(ownSession, ticket, pending.firstEntry().getKey()) : submission.id;
+            // The entry under an earlier name may still wait to be appended here, so it keeps its bytes.
+            final byte[] bytes = submission.entry == null ? submission.command : submission.command.clone();
+            submission.entry = SessionEntry.name(bytes, origin, ticket, id);
+        }
+        schedule(submission);
+    }
+
+    private void schedule(Submission<?> submission) {
+        submission.sentBytes = 0;
+        submission.backlogIndex = Long.MAX_VALUE;
+        unsent.add(submission);
+    }
+
+    /** Returns false when the rest of the entry has to wait for room. */
+    private boolean send(Submission<?> submission, long nowNs) {
+        if (!submission.claimForSending()) {
+            return true;
+        }
+        submission.sentBytes = route.send(submission.ticket, submission.entry, submission.sentBytes);
+        submission.routeBytes = route.forwardedBytes();
+        submission.sentNs = nowNs;
+        if (submission.sentBytes < submission.entry.length) {
+            return false;
+        }
+        submission.copies++;
+        return true;
+    }
+
+    /** Ends a command that the leader has no memory for: it would hold back the later ones. */
+    public void refused(long itsOrigin, long ticket, int leaderId) {
+        final Submission<?> submission = itsOrigin == origin ? pending.get(ticket) : null;
+        if (submission != null && submission != opening) {
+            pending.remove(ticket);
+            final boolean isOwnLog = leaderId == nodeId;
+            if (!isOwnLog && (refusal == null || cycleNs - refusal.atNs >= TELL_EVERY_NS)) {
+                refusal = new Refusal(leaderId, (int) submission.bytes() - SessionEntry.COMMAND_HEADER, cycleNs);
+            }
+            // Another copy may be in a log, and a network may have made one.
+            finish(submission, isOwnLog && submission.copies == 1
+                ? new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED)
+                : new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT));
+        }
+    }
+
+    /** Returns the refusal to warn of, or null. It changes once in ten seconds at most. Any thread. */
+    public Refusal worthTelling() {
+        return refusal;
+    }
+
+    /** How many have no outcome yet. */
+    public int size() {
+        return queue.size();
+    }
+
+    /** When to offer unsent entries again. A transport that delivers earlier ones wakes the node sooner. */
+    public long dueNs(long nowNs) {
+        if (unsent.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        return route.settledBytes() < route.forwardedBytes() ? nowNs + route.roundTripNs() / 4 : nowNs;
+    }
+
+    /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
+    public void checkTimers(long nowNs, long appliedIndex) {
+        if (pending.isEmpty() && held.isEmpty()) {
+            return;
+        }
+        held.removeIf(submission -> isOver(submission, nowNs));
+        if (opening != null && held.isEmpty()) {
+            pending.remove(opening.ticket);
+            unsent.remove(opening);
+            opening = null;
+        }
+        pending.values().removeIf(submission -> isOver(submission, nowNs));
+        unsent.removeIf(submission -> submission.outcome.isDone());
+        final long settledBytes = route.settledBytes();
+        final long overdueNs = resendNs + route.roundTripNs();
+        for (final Submission<?> submission : pending.values()) {
+            if (submission.routeBytes > settledBytes) {
+                submission.sentNs = nowNs;
+            } else if (submission.sentBytes == submission.entry.length
+                && nowNs - submission.sentNs >= overdueNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
+                // Its entry may be among those that the leader had by then, and only wait to arrive and be applied.
+                submission.backlogIndex = Math.min(submission.backlogIndex, route.leaderIndex());
+                if (appliedIndex >= submission.backlogIndex) {
+                    submission.attempts++;
+                    schedule(submission);
+                }
+            }
+        }
+    }
+
+    private boolean isOver(Submission<?> submission, long nowNs) {
+        if (!submission.outcome.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
+            return false;
+        }
+        queue.release(submission);
+        submission.abandon(obstacle(), SubmitOutcome.Cause.TIMEOUT);
+        queue.count(submission);
+        return true;
+    }
+
+    /** An entry of any member's submission was applied. */
+    public void applied(long index, SessionMachine.Answer answer) {
+        if (stages.follows(index)) {
+            final long appliedNs = stages.applied();
+            deliver(answer);
+            stages.answered(appliedNs);
+        } else {
+            deliver(answer);
+        }
+    }
+
+    private void deliver(SessionMachine.Answer answer) {
+        final Submission<?> submission = answer.origin() == origin ? pending.remove(answer.ticket()) : null;
+        if (submission == null) {
+            return;
+        }
+        if (submission == opening) {
+            opening.answer(answer.outcome());
+            opened(opening.outcome.join());
+        } else if (submission.usesOwnSession() && answer.outcome() instanceof SubmitOutcome.Unknown<?> unknown
+            && unknown.cause() == SubmitOutcome.Cause.SESSION_EXPIRED) {
+            expired(submission, unknown);
+        } else {
+            finish(submission, answer.outcome());
+        }
+    }
+
+    private void opened(SubmitOutcome<Long> outcome) {
+        ownSession = ((SubmitOutcome.Applied<Long>) outcome).reply();
+        opening = null;
+    }
+
+    /** A member that saw every entry knows that the command was never applied, and moves it to a new session. */
+    private void expired(Submission<?> submission, SubmitOutcome<?> unknown) {
+        if (submission.session == ownSession) {
+            ownSession = NO_SESSION;
+        }
+        if (submission.mayBeInSnapshot) {
+            finish(submission, unknown);
+        } else {
+            if (submission.sentBytes < submission.entry.length) {
+                unsent.remove(submission);
+            }
+            held.add(submission);
+        }
+    }
+
+    private void finish(Submission<?> submission, SubmitOutcome<?> outcome) {
+        queue.release(submission);
+        submission.answer(outcome);
+        queue.count(submission);
+    }
+
+    /** The state was replaced by a snapshot's. */
+    public void restored() {
+        pending.values().forEach(submission -> submission.mayBeInSnapshot = true);
+    }
+
+    /** Takes nothing more, and answers all callers. */
+    public void stop() {
+        queue.stop();
+        Stream.concat(held.stream(), pending.values().stream())
+            .forEach(submission -> submission.abandon(SubmitOutcome.Reason.STOPPED, SubmitOutcome.Cause.STOPPED));
+    }
+}

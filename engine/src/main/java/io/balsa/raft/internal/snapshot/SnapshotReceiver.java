@@ -1,0 +1,270 @@
+package io.balsa.raft.internal.snapshot;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StorageException;
+import org.agrona.DirectBuffer;
+
+/**
+ * The follower's side of InstallSnapshot (Figure 13): gathers the bytes, has them written beside the loop, and tells
+ * the core when the whole snapshot is durable. What has been written of a snapshot stays good when messages are lost
+ * and when another leader goes on with the same one.
+ *
+ * <p>Senders of earlier versions go back whenever an answer repeats a position. So a position is repeated only when the
+ * sender asks, once for a gap, and when the sender may wait for room.
+ */
+public final class SnapshotReceiver {
+    /** Senders of all versions go on while fewer bytes are unwritten. */
+    private static final int LEAST_WINDOW = 1 << 20;
+
+    private final RaftCore core;
+    private final Outbox outbox;
+    private final Links links;
+    private final SnapshotStore store;
+    private final Snapshots snapshots;
+    /** Brings the state machine up to an installed snapshot. */
+    private final Consumer<Snapshot> catchUp;
+    private final OffLoop.Lane lane;
+    private final Members founders;
+
+    /** What is on its way in, null when nothing is. */
+    private Snapshot wanted;
+    private long wantedTerm;
+    /** The present one: what comes of earlier ones, even at the same snapshot, is of no interest any more. */
+    private long attempt;
+    /** Null until the store is ready for it, and again once all its bytes are there. */
+    private SnapshotStore.Receiving incoming;
+    private int senderId;
+    private long received;
+    /** How much of that the store has taken: the rest is in the buffers here. */
+    private long written;
+    private final UnwrittenBytes unwritten = new UnwrittenBytes();
+    /** What the last answer said. */
+    private long toldReceived;
+    private long toldWritten;
+    private boolean gapIsTold;
+    private boolean writing;
+    /** Is on the disk, and not installed yet; null nearly always. */
+    private Snapshot arrived;
+    private boolean installing;
+
+    public SnapshotReceiver(RaftCore core, Outbox outbox, Links links, SnapshotStore store, Snapshots snapshots,
+                            Consumer<Snapshot> catchUp, OffLoop.Lane lane, Members founders) {
+        this.founders = founders;
+        this.core = core;
+        this.outbox = outbox;
+        this.links = links;
+        this.store = store;
+        this.snapshots = snapshots;
+        this.catchUp = catchUp;
+        this.lane = lane;
+    }
+
+    /** Takes a part of a snapshot. An empty one asks how far this snapshot has got here. */
+    public void onInstallSnapshot(int fromRow, long term, Snapshot snapshot, long position, DirectBuffer bytes,
+                                  int offset, int length, long nowNs) {
+        if (!core.onInstallSnapshot(links.id(fromRow), term, nowNs)) {
+            outbox.snapshotResult(fromRow, core.currentTerm(), snapshot.index(), snapshot.contentHash(), 0, 0);
+            return;
+        }
+        senderId = links.id(fromRow);
+        if (snapshot.index() <= core.commitIndex()) {
+            core.onSnapshotInstalled(snapshot.index(), snapshot.term()); // of no use here; the leader is told so
+        } else if (arrived != null) {
+            install();
+        } else if (snapshot.equals(wanted)) {
+            wantedTerm = term;
+            goOn(position, bytes, offset, length);
+        } else if (!isOvertaken(snapshot, term)) {
+            begin(snapshot, term);
+        }
+    }
+
+    private void goOn(long position, DirectBuffer bytes, int offset, int length) {
+        if (incoming == null) {
+            return; // the store is not ready for it yet, or has all of it
+        }
+        if (length > 0 && position == received) {
+            take(bytes, offset, length);
+        } else if (length == 0) {
+            gapIsTold = false;
+            tell();
+        } else if (position > received && !gapIsTold) {
+            gapIsTold = toldReceived == received && toldWritten == written; // else the sender sees a mere write
+            tell();
+        }
+    }
+
+    /** A leader goes on to newer snapshots, never back: this is a late message about one that it has given up. */
+    private boolean isOvertaken(Snapshot snapshot, long term) {
+        return wanted != null && term == wantedTerm && snapshot.index() < wanted.index();
+    }
+
+    /** The store goes on with what it has of it, or begins anew and forgets any other. */
+    private void begin(Snapshot snapshot, long term) {
+        final long thisAttempt = ++attempt;
+        wanted = snapshot;
+        wantedTerm = term;
+        incoming = null;
+        unwritten.clear();
+        toldReceived = -1;
+        gapIsTold = false;
+        lane.run(() -> store.receive(snapshot), ready -> {
+            if (thisAttempt == attempt) {
+                incoming = ready;
+                received = ready.position();
+                written = received;
+                proceed();
+            }
+        }, cause -> giveUp(thisAttempt, snapshot, cause));
+    }
+
+    private void take(DirectBuffer bytes, int offset, int length) {
+        if (received - written + length > Credentials.MOST_BUFFERED || received + length > wanted.length()) {
+            return; // more than was asked for: as good as lost on the way
+        }
+        unwritten.add(bytes, offset, length);
+        gapIsTold = false;
+        received += length;
+        write();
+    }
+
+    /** What came in during the last write is written next. */
+    private void write() {
+        if (writing || unwritten.isEmpty()) {
+            return;
+        }
+        writing = true;
+        final long thisAttempt = attempt;
+        final Snapshot snapshot = wanted;
+        final SnapshotStore.Receiving into = incoming;
+        final List<UnwrittenBytes.Block> blocks = unwritten.take();
+        lane.run(() -> {
+            blocks.forEach(block -> block.writeTo(into));
+            return into.position();
+        }, position -> {
+            writing = false;
+            if (incoming == into) { // else another reception has begun meanwhile, and waits for this turn
+                written = position;
+                unwritten.reuse(blocks);
+            }
+            if (incoming != null) {
+                proceed();
+            }
+        }, cause -> {
+            writing = false;
+            giveUp(thisAttempt, snapshot, cause);
+        });
+    }
+
+    private void proceed() {
+        snapshots.onItsWay(written, wanted.length());
+        if (received != toldReceived || received - toldWritten >= LEAST_WINDOW || received == wanted.length()) {
+            tell();
+        }
+        if (written == wanted.length()) {
+            complete();
+        } else {
+            write();
+        }
+    }
+
+    private void complete() {
+        final long thisAttempt = attempt;
+        final Snapshot snapshot = wanted;
+        final SnapshotStore.Receiving whole = incoming;
+        incoming = null;
+        lane.run(whole::complete, isWhole -> {
+            if (isWhole) {
+                arrived = snapshot;
+                install();
+            } else {
+                snapshots.tell("the snapshot up to entry " + snapshot.index() + " did not arrive as node "
+                    + senderId + " announced it: it is dropped and asked for again");
+                forget(thisAttempt);
+            }
+        }, cause -> giveUp(thisAttempt, snapshot, cause));
+    }
+
+    /** It is on the disk for good: what remains is to read whom it names, however often that takes. */
+    private void install() {
+        if (installing) {
+            return;
+        }
+        installing = true;
+        final Snapshot snapshot = arrived;
+        lane.run(() -> store.newest().filter(snapshot::equals).flatMap(store::membersOf), members -> {
+            installing = false;
+            arrived = null;
+            installed(snapshot, members.orElse(new Membership.Entry(0, founders.membership())));
+            forget(attempt);
+        }, cause -> {
+            installing = false;
+            if (!(cause instanceof StorageException)) {
+                throw new IllegalStateException("snapshot " + snapshot + " could not be installed", cause);
+            }
+            snapshots.tell("the snapshot up to entry " + snapshot.index() + " is here and cannot be read now: "
+                + cause.getMessage());
+        });
+    }
+
+    /** The log may be compacted up to there from now on, so what was not applied until now is not applied any more. */
+    private void installed(Snapshot snapshot, Membership.Entry members) {
+        core.onSnapshotInstalled(snapshot.index(), snapshot.term(), members.index(),
+            new Members(members.membership()));
+        snapshots.installed(snapshot);
+        catchUp.accept(snapshot);
+    }
+
+    /** What was committed here by the log meanwhile is not asked for any more: frees the room that it takes. */
+    public void dropWhatIsOvertaken() {
+        if (incoming != null && wanted.index() <= core.commitIndex()) {
+            final Snapshot snapshot = wanted;
+            final SnapshotStore.Receiving half = incoming;
+            final long thisAttempt = attempt;
+            forget(thisAttempt);
+            lane.run(() -> {
+                half.discard();
+                return snapshot;
+            }, discarded -> {}, cause -> giveUp(thisAttempt, snapshot, cause));
+        }
+    }
+
+    /** A disk without room may have some later, and the leader goes on asking. */
+    private void giveUp(long thatAttempt, Snapshot snapshot, Throwable cause) {
+        if (!(cause instanceof StorageException)) {
+            throw new IllegalStateException("snapshot " + snapshot + " could not be received", cause);
+        }
+        snapshots.tell("the snapshot up to entry " + snapshot.index() + " cannot be received now: "
+            + cause.getMessage());
+        forget(thatAttempt);
+    }
+
+    private void forget(long thatAttempt) {
+        if (thatAttempt == attempt) {
+            snapshots.onItsWay(0, 0);
+            wanted = null;
+            incoming = null;
+            unwritten.clear();
+        }
+    }
+
+    private void tell() {
+        toldReceived = received;
+        toldWritten = written;
+        final int row = links.rowOf(senderId);
+        if (row >= 0) { // else it was forgotten while the disk wrote
+            outbox.snapshotResult(row, core.currentTerm(), wanted.index(), wanted.contentHash(), received, written);
+        }
+    }
+}

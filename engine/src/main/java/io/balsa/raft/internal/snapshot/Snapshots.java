@@ -1,0 +1,338 @@
+package io.balsa.raft.internal.snapshot;
+
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.SnapshotMeters;
+import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StorageException;
+
+/**
+ * When this node writes its state down, and what comes of it: the log before goes (§7). Every member does so for
+ * itself, not only the leader (thesis §5.1). The state is frozen between two commands and written beside the loop: at
+ * once where somebody asked for it, and otherwise in this member's {@link WritingTurn}.
+ *
+ * <p>A follower that is sent a snapshot needs the log behind it next. {@link HeldLog} keeps it.
+ */
+public final class Snapshots {
+    private final RaftConfig config;
+    private final RaftLog log;
+    private final SnapshotStore store;
+    private final OffLoop.Lane lane;
+    private final NodeEvents events;
+    private final SnapshotMeters meters = new SnapshotMeters();
+    private Optional<Configurations> configurations = Optional.empty();
+    private final SnapshotRequests requests = new SnapshotRequests();
+    private final HeldLog held = new HeldLog();
+    private final WritingTurn turn;
+
+    /** The state that waits for its turn; null if there is none. */
+    private Frozen waiting;
+    private Optional<Snapshot> newest;
+    private long bytesSinceNewest;
+    private long bytesWhenFrozen;
+    /** Counts from the entry at which the last freeze was due, even if that freeze came later. */
+    private long bytesSinceDue;
+    private long dueAtBytes;
+    private boolean freezeIsWanted;
+    private boolean renewing;
+    private boolean writing;
+    private boolean compactionIsDue;
+    private long compactedTo;
+    private long taken;
+    private long installed;
+    private long received;
+    private long receiving;
+    private Optional<String> failure = Optional.empty();
+    private volatile String worthTelling;
+
+    private record Frozen(long index, long term, long stateHash, StateMachine.View view,
+                          Optional<Membership.Entry> members) {
+    }
+
+    public Snapshots(RaftConfig config, RaftLog log, SnapshotStore store, OffLoop.Lane lane, NodeEvents events) {
+        this.config = config;
+        this.log = log;
+        this.store = store;
+        this.lane = lane;
+        this.events = events;
+        turn = new WritingTurn(config.snapshotEveryBytes());
+        newest = store.newest();
+        compactionIsDue = newest.isPresent(); // the last process may have ended between the two
+        dueAtBytes = config.snapshotEveryBytes() == 0 ? Long.MAX_VALUE : config.snapshotEveryBytes();
+    }
+
+    /** From here on a snapshot says who belonged to the group by these. */
+    public void nameMembersBy(Configurations newestFirst) {
+        configurations = Optional.of(newestFirst);
+    }
+
+    /** Writes the members as of the frozen entry, in the form that all of them can read. */
+    private Snapshot save(Frozen state) {
+        final StateMachine.View view = StateStreams.writing(state.view);
+        if (state.members.filter(entry -> entry.membership().level() >= Levels.MEMBERS).isPresent()) {
+            return store.save(state.index, state.term, state.stateHash, state.members.get(), view);
+        }
+        return store.save(state.index, state.term, state.stateHash, idsOf(state.members), view);
+    }
+
+    private SortedSet<Integer> idsOf(Optional<Membership.Entry> members) {
+        return members.map(entry -> entry.membership().members().stream()
+            .map(Membership.Member::id).collect(Collectors.toCollection(TreeSet::new)))
+            .map(found -> (SortedSet<Integer>) found).orElse(config.members());
+    }
+
+    public Optional<Snapshot> newest() {
+        return newest;
+    }
+
+    /** An entry of so many bytes was applied. */
+    public void applied(int bytes) {
+        bytesSinceNewest += bytes;
+        bytesSinceDue = bytesSinceDue + bytes >= config.snapshotEveryBytes() ? 0 : bytesSinceDue + bytes;
+        held.onApplied(bytes);
+    }
+
+    /** Whether the state is to be frozen now, between two commands: a command itself may have asked for it. */
+    public boolean isDue() {
+        lookAtRequests();
+        if (waiting != null) {
+            return false;
+        }
+        return !writing && (freezeIsWanted || bytesSinceNewest >= dueAtBytes && !held.delaysSnapshot());
+    }
+
+    /** Asks for a snapshot of what is applied by now. Any thread; completed on the loop. */
+    public CompletableFuture<Long> request() {
+        return requests.ask();
+    }
+
+    /** Begins a cycle: takes the requests, and has a frozen state written when its turn has come. */
+    public void look(long nowNs) {
+        turn.at(nowNs);
+        lookAtRequests();
+        if (waiting != null && (turn.hasCome(bytesSinceNewest - bytesWhenFrozen) || !waiting.view.canWait())) {
+            writeNow();
+        }
+    }
+
+    /** Also while none can be taken, so that whoever asked does not keep the loop awake. */
+    private void lookAtRequests() {
+        if (requests.areUnseen()) {
+            freezeIsWanted |= requests.anybody();
+        }
+        if (freezeIsWanted) {
+            dropWaiting(); // a newer state takes its place, and is written at once
+        }
+    }
+
+    private void dropWaiting() {
+        final Frozen state = waiting;
+        if (state != null) {
+            waiting = null;
+            state.view.release();
+        }
+    }
+
+    /** Has a frozen state written whether or not its turn has come. */
+    public void writeNow() {
+        final Frozen state = waiting;
+        if (state != null) {
+            waiting = null;
+            writing = true;
+            turn.onBegun();
+            events.snapshotBegun(state.index);
+            lane.run(() -> save(state), snapshot -> {
+                state.view.release();
+                saved(snapshot);
+            }, cause -> {
+                state.view.release();
+                notSaved(cause);
+            });
+        }
+    }
+
+    /**
+     * Returns the snapshot with which a transfer begins, or nothing while this member makes up for its later turn. A
+     * former leader may have sent a part of that one, and the follower goes on only with the same file.
+     */
+    Optional<Snapshot> toSend() {
+        writeNow();
+        // A leader whose log has lost its front has a snapshot that stands for it.
+        return writing && turn.isWorthWaitingFor() ? Optional.empty() : Optional.of(newest.orElseThrow());
+    }
+
+    /**
+     * Keeps the log behind a snapshot that this peer is sent. While replication takes less than half of the path, the
+     * log grows by less than the snapshot's length during the transfer; twice that is allowed.
+     */
+    void hold(int row, Snapshot snapshot) {
+        held.hold(row, snapshot.index(), 2 * snapshot.length() + config.keepLogBytes());
+    }
+
+    HeldLog held() {
+        return held;
+    }
+
+    /** The newest one cannot be read: another is written from the state in memory, which is sound. */
+    void renew(String why) {
+        if (!writing) {
+            freezeIsWanted = true;
+            renewing = true;
+            tell("the snapshot up to entry " + newest.map(Snapshot::index).orElse(0L) + " is unusable (" + why
+                + "): another is written from memory; check the disk");
+        }
+    }
+
+    /** The state after entry {@code index} is frozen: has it written. */
+    public void frozen(long index, long term, long stateHash, Optional<StateMachine.View> view) {
+        // A second attempt is at an entry of its own, and waiting may be what used up the heap.
+        final boolean isUrgent = requests.serve() || freezeIsWanted || failure.isPresent();
+        freezeIsWanted = false;
+        if (view.isEmpty()) {
+            dueAtBytes = Long.MAX_VALUE;
+            requests.refuse("this state machine offers no view of its state to be written; implement freeze and"
+                + " restore");
+        } else if (index == newest.map(Snapshot::index).orElse(0L) && !renewing) {
+            bytesSinceNewest = 0; // nothing has been applied since
+            bytesSinceDue = 0;
+            view.get().release();
+            requests.answer(index);
+        } else {
+            renewing = false;
+            // After a late freeze the next is due at the same entry as the other members' again.
+            bytesSinceDue = isUrgent ? 0 : bytesSinceDue;
+            bytesWhenFrozen = bytesSinceNewest - bytesSinceDue;
+            final Optional<Membership.Entry> members = configurations
+                .map(all -> new Membership.Entry(all.indexAt(index), ((Members) all.at(index)).membership()));
+            waiting = new Frozen(index, term, stateHash, view.get(), members);
+            final SortedSet<Integer> ids = idsOf(members);
+            turn.onFrozen(isUrgent ? 0 : ids.headSet(config.nodeId()).size(), Math.max(1, ids.size()));
+            if (turn.hasCome(0)) {
+                writeNow();
+            }
+        }
+    }
+
+    private void saved(Snapshot snapshot) {
+        writing = false;
+        taken++;
+        turn.onWritten(events.snapshotAgeNs());
+        events.snapshotTaken(snapshot);
+        meters.written(snapshot, events.snapshotAgeNs());
+        failure = Optional.empty();
+        worthTelling = null;
+        become(snapshot);
+        bytesSinceNewest -= bytesWhenFrozen;
+        requests.answer(newest.orElseThrow().index());
+    }
+
+    /** The log is whole, so nothing is lost; the next attempt waits until it has grown by some more. */
+    private void notSaved(Throwable cause) {
+        writing = false;
+        final boolean noMemory = cause instanceof OutOfMemoryError;
+        if (!noMemory && !(cause instanceof StorageException)) {
+            throw new RaftException("the state could not be written (" + cause + "): this node stops, since its "
+                + "snapshot would be wrong; fix the state machine's view", cause);
+        }
+        if (config.snapshotEveryBytes() > 0) {
+            dueAtBytes = bytesSinceNewest + Math.max(1, config.snapshotEveryBytes() / 4);
+        }
+        final String why = noMemory ? "this process is out of memory; give it more heap (-Xmx)" : cause.getMessage();
+        failure = Optional.of(why);
+        events.snapshotFailed(why);
+        tell("no snapshot was taken, the log keeps growing: " + why);
+        requests.refuse(why);
+    }
+
+    /** So many bytes are written here of one that a leader is sending, {@code of} 0 if none is on its way. */
+    void onItsWay(long bytes, long of) {
+        received = bytes;
+        receiving = of;
+    }
+
+    /** One that a leader sent is here, whole and durable. */
+    public void installed(Snapshot snapshot) {
+        installed++;
+        events.snapshotInstalled(snapshot);
+        worthTelling = null;
+        if (snapshot.index() > newest.map(Snapshot::index).orElse(0L)) {
+            become(snapshot);
+            if (waiting != null && waiting.index <= snapshot.index()) {
+                dropWaiting();
+            }
+            bytesSinceNewest = 0;
+            bytesWhenFrozen = 0;
+            bytesSinceDue = 0;
+        }
+    }
+
+    private void become(Snapshot snapshot) {
+        if (snapshot.index() < newest.map(Snapshot::index).orElse(0L)) {
+            return; // a newer one was received while this one was written
+        }
+        newest = Optional.of(snapshot);
+        dueAtBytes = config.snapshotEveryBytes() == 0 ? Long.MAX_VALUE : config.snapshotEveryBytes();
+        held.moveUp();
+        compactionIsDue = true;
+    }
+
+    /**
+     * Lets the log go up to the newest snapshot, or the one that some follower needs it from. Not before it has made
+     * durable itself what it is to drop: what is committed, and applied, may be on the disks of the others alone so
+     * far.
+     *
+     * @param durableIndex how far the log has come
+     */
+    public void compactLog(long durableIndex) {
+        if (!compactionIsDue) {
+            return;
+        }
+        final long index = Math.min(newest.orElseThrow().index(), held.lowestIndex());
+        if (index > compactedTo && index <= durableIndex && log.compact(index, config.keepLogBytes())) {
+            compactedTo = index;
+        }
+        compactionIsDue = compactedTo < newest.orElseThrow().index();
+    }
+
+    /** Something about snapshots that an operator should hear of, though the node goes on. */
+    void tell(String what) {
+        worthTelling = what;
+    }
+
+    /** What was told last, null if all has gone well since. Any thread. */
+    public String worthTelling() {
+        return worthTelling;
+    }
+
+    /** Nothing more is taken: whoever waits is told. The loop, or whoever ends it. */
+    public void stop() {
+        waiting = null;
+        requests.stop();
+    }
+
+    public RaftStatus.Snapshots status() {
+        final long index = newest.isPresent() ? newest.get().index() : 0;
+        return new RaftStatus.Snapshots(index, log.firstIndex(), taken, installed,
+            writing, received, receiving, failure);
+    }
+
+    public SnapshotMeters meters() {
+        return meters;
+    }
+}

@@ -1,0 +1,46 @@
+package io.balsa.raft.internal.status;
+
+import io.balsa.raft.spi.StateHash;
+import io.balsa.raft.spi.StateMachine;
+
+/**
+ * Puts the version of a state hash into its 64 bits, so that it travels in every message and snapshot that has the
+ * hash. A hash of version 0 stays as it is. The others are {@code | mark 16 | version 16 | digest 32 |}.
+ *
+ * <p>One hash of version 0 in 65,536 begins with the mark by chance. Equal states still agree then, and unequal ones
+ * are found at the next check.
+ */
+public final class HashVersions {
+    private static final int MARK = 0xBA15;
+    private static final int HIGHEST = 0xFFFF;
+
+    private HashVersions() {
+    }
+
+    /**
+     * Returns the version that the machine declares.
+     *
+     * @throws IllegalArgumentException when it is out of range
+     */
+    public static int of(StateMachine<?> machine) {
+        final int version = machine.stateHashVersion();
+        if (version < 0 || version > HIGHEST) {
+            throw new IllegalArgumentException("stateHashVersion: 0 to " + HIGHEST + ", not " + version);
+        }
+        return version;
+    }
+
+    /** Returns the hash as members exchange and store it. */
+    public static long mark(long hash, int version) {
+        return version == 0 ? hash : (long) (MARK << 16 | version) << 32 | StateHash.of(hash, version) >>> 32;
+    }
+
+    /** Returns whether both are hashes, and of one version. */
+    public static boolean areComparable(long one, long other) {
+        return one != StateMachine.NO_HASH && other != StateMachine.NO_HASH && versionIn(one) == versionIn(other);
+    }
+
+    private static int versionIn(long hash) {
+        return hash >>> 48 == MARK ? (int) (hash >>> 32) & HIGHEST : 0;
+    }
+}

@@ -1,0 +1,122 @@
+package io.balsa.raft.internal.status;
+
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Membership.Member;
+
+/** A configuration of the core, with all that its entry says beside. */
+public final class Members implements Configuration {
+    private final Membership membership;
+    private final int[] voters;
+    private final int[] outgoing;
+    private final int[] next;
+    private final int[] learners;
+
+    public Members(Membership membership) {
+        this.membership = membership;
+        voters = those(Member::votes);
+        outgoing = those(Member::voted);
+        next = those(Member::willVote);
+        learners = those(member -> !member.votes() && !member.voted() && !member.willVote());
+    }
+
+    /** Those that a group was founded with: addresses and directories are known to whoever started it. */
+    public static Members founding(Iterable<Integer> ids) {
+        final Stream.Builder<Member> members = Stream.builder();
+        ids.forEach(id -> members.add(new Member(id, true, false, false, Membership.ANY_STORE, "")));
+        return new Members(new Membership(Levels.FIRST, members.build().toList()));
+    }
+
+    private int[] those(Predicate<Member> which) {
+        return membership.members().stream().filter(which).mapToInt(Member::id).toArray();
+    }
+
+    public Membership membership() {
+        return membership;
+    }
+
+    public int level() {
+        return membership.level();
+    }
+
+    /** The directory that counts for this server, {@link Membership#ANY_STORE} where any does. */
+    public long storeOf(int server) {
+        final List<Member> members = membership.members();
+        for (int i = 0; i < members.size(); i++) { // no Optional, no iterator: the loop asks in every cycle
+            if (members.get(i).id() == server) {
+                return members.get(i).store();
+            }
+        }
+        return Membership.ANY_STORE;
+    }
+
+    /** Whether it decides now, alone or with those before. */
+    public boolean isVoter(int server) {
+        return membership.find(server).filter(member -> member.votes() || member.voted()).isPresent();
+    }
+
+    /** Whether it names nobody: that of a newcomer, which has not heard of the group yet. */
+    public boolean isEmpty() {
+        return membership.members().isEmpty();
+    }
+
+    public boolean isMember(int server) {
+        return membership.find(server).isPresent();
+    }
+
+    @Override
+    public int[] voters() {
+        return voters;
+    }
+
+    @Override
+    public int[] outgoing() {
+        return outgoing;
+    }
+
+    @Override
+    public int[] next() {
+        return next;
+    }
+
+    @Override
+    public int[] learners() {
+        return learners;
+    }
+
+    @Override
+    public boolean knowsStoreOf(int server) {
+        return storeOf(server) != Membership.ANY_STORE;
+    }
+
+    @Override
+    public boolean isStoreOf(int server, long storeId) {
+        return !knowsStoreOf(server) || storeOf(server) == storeId;
+    }
+
+    @Override
+    public Members joint() {
+        return with(membership.members().stream()
+            .map(member -> member.with(member.willVote(), member.votes(), false)).toList());
+    }
+
+    @Override
+    public Members settled() {
+        return with(membership.members().stream().filter(member -> member.votes() || !member.voted())
+            .map(member -> member.with(member.votes(), false, false)).toList());
+    }
+
+    private Members with(List<Member> members) {
+        return new Members(new Membership(membership.level(), members));
+    }
+
+    @Override
+    public String toString() {
+        return membership.toString();
+    }
+}

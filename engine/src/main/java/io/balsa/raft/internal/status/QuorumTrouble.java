@@ -1,0 +1,196 @@
+package io.balsa.raft.internal.status;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.spi.Durability;
+
+/**
+ * Why this node cannot help to form a quorum, where an operator must do something about it: too many members ended
+ * without a clean stop under {@link Durability#MEMORY_QUORUM}, a member's entries count at another time than here,
+ * members were told different members, or the group was founded twice.
+ */
+public final class QuorumTrouble implements Rows.Table {
+    private static final int NO_STRANGER = -1;
+
+    private static final Optional<String> REMOVED = Optional.of("this node was removed from its group, or another "
+        + "directory has its id now: it serves no calls, and keeps its data. Stop it. To use this host again, let it "
+        + "join on an empty directory");
+    private static final Optional<String> SECOND_FOUNDING = Optional.of("this directory founded a group that existed "
+        + "already, whose members have removed this node or know another directory for it: it serves no calls, and "
+        + "keeps its data, which the group lacks. Stop it and move the directory away. If the node is still a member, "
+        + "start it with BalsaNode.rebuild(true) in place of BalsaNode.bootstrap(true); else let it join");
+
+    private final Rows rows;
+    private final LongSupplier voterRows;
+    private final LongPredicate isMajority;
+    private final Durability durability;
+    private final boolean recovers;
+    private final boolean[] heard = new boolean[Rows.MAX];
+    private final boolean[] votes = new boolean[Rows.MAX];
+    private final boolean[] willRecover = new boolean[Rows.MAX];
+    private final boolean[] differs = new boolean[Rows.MAX];
+    private final long patienceNs;
+    /** The last one of the group that speaks to this node and is none of its members; {@link #NO_STRANGER} before. */
+    private int stranger = NO_STRANGER;
+    private long strangerNs;
+    /** Whether that one has a member's id, and has founded the group in another directory. */
+    private boolean isRivalFounder;
+    private boolean suspected;
+    private long suspectedSinceNs;
+    private Optional<String> words = Optional.empty();
+    private volatile String worthTelling;
+
+    /**
+     * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
+     * @param isMajority as {@link io.balsa.raft.core.RaftCore#isMajority}
+     * @param recovers   whether this node was told to go on without what may be lost
+     * @param patienceNs what others said some time ago may not be so any more: they get so long to say it again
+     */
+    public QuorumTrouble(Rows rows, LongSupplier voterRows, LongPredicate isMajority, Durability durability,
+                         boolean recovers, long patienceNs) {
+        this.rows = rows;
+        this.voterRows = voterRows;
+        this.isMajority = isMajority;
+        this.durability = durability;
+        this.recovers = recovers;
+        this.patienceNs = patienceNs;
+        rows.register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        heard[row] = false;
+        votes[row] = false;
+        willRecover[row] = false;
+        differs[row] = false;
+    }
+
+    /** A member has greeted this one. */
+    public void onMember(int row, boolean itVotes, boolean itRecovers) {
+        heard[row] = true;
+        votes[row] = itVotes;
+        willRecover[row] = itRecovers;
+        differs[row] = false;
+    }
+
+    /** A member whose entries count at another time: nothing else that it says is heard. */
+    public void onOtherDurability(int row) {
+        differs[row] = true;
+    }
+
+    /** A node of this group that is none of the members here has spoken to this one. */
+    public void onStranger(int nodeId, long nowNs) {
+        stranger = nodeId;
+        strangerNs = nowNs;
+        isRivalFounder = false;
+    }
+
+    /** A founder wants to lead this node, whose log knows another directory for its id. */
+    public void onRivalFounder(int nodeId, long nowNs) {
+        onStranger(nodeId, nowNs);
+        isRivalFounder = true;
+    }
+
+    /** Takes the place of {@link #look} while this node is out of its group. */
+    public void onOut(boolean isSecondFounding) {
+        suspected = false;
+        words = isSecondFounding ? SECOND_FOUNDING : REMOVED;
+        worthTelling = words.orElseThrow();
+    }
+
+    /** Checks for trouble; {@code waits} says that this node neither votes nor knows a leader. */
+    public void look(boolean waits, long nowNs) {
+        if (stranger != NO_STRANGER && nowNs - strangerNs > 2 * patienceNs) {
+            stranger = NO_STRANGER; // it was stopped, or started anew as it should be
+        }
+        final boolean mayLackAQuorum = waits && durability != Durability.FORCED;
+        if (!mayLackAQuorum && stranger == NO_STRANGER && !someDiffer()) { // nearly always, and without garbage
+            suspected = false;
+            words = Optional.empty();
+            worthTelling = null;
+            return;
+        }
+        final Optional<String> found = describe(mayLackAQuorum);
+        if (found.isPresent() && !suspected) {
+            suspectedSinceNs = nowNs;
+        }
+        suspected = found.isPresent();
+        words = found.filter(any -> nowNs - suspectedSinceNs >= patienceNs);
+        worthTelling = words.orElse(null);
+    }
+
+    /** Whether the others are to be asked how they are. */
+    public boolean isSuspected() {
+        return suspected;
+    }
+
+    private boolean someDiffer() {
+        for (final boolean itDiffers : differs) {
+            if (itDiffers) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Optional<String> describe(boolean mayLackAQuorum) {
+        if (stranger != NO_STRANGER && isRivalFounder) {
+            return Optional.of("node " + stranger + " has founded this group in another directory than this node's log "
+                + "names for it: this node does not follow it, and keeps its data. Stop the nodes that were wiped and "
+                + "bootstrapped again, and rebuild them; if they are a majority, stop all and rescue this "
+                + "directory's data");
+        }
+        if (stranger != NO_STRANGER) {
+            return Optional.of("node " + stranger + " takes this node for a member of its group, but is not among the "
+                + "members that this node was started with: its messages are dropped. Nodes that count different "
+                + "members lose acknowledged commands; stop both, and start all with the same member ids");
+        }
+        if (someDiffer()) {
+            return Optional.of("the durability is different at node " + those(differs) + " than here, where it is "
+                + durability + ": its messages are dropped; give all members the same durability");
+        }
+        if (!mayLackAQuorum) {
+            return Optional.empty();
+        }
+        final boolean[] missing = new boolean[Rows.MAX];
+        long mayVote = 0;
+        for (int row = 0; row < rows.count(); row++) {
+            missing[row] = (voterRows.getAsLong() >>> row & 1) != 0 && !votes[row] && !willRecover[row];
+            mayVote |= votes[row] || !heard[row] ? 1L << row : 0;
+        }
+        if (isMajority.test(mayVote)) {
+            return Optional.empty(); // a leader of theirs brings this node up to date
+        }
+        if (recovers) {
+            return IntStream.range(0, rows.count()).noneMatch(row -> missing[row]) ? Optional.empty()
+                : Optional.of("the unsafe recovery waits for node " + those(missing) + " to be started with "
+                    + "RaftConfig.unsafeRecovery as well");
+        }
+        return Optional.of("no quorum can be formed: this node and too many others ended without a clean stop, and may "
+            + "lack entries that they acknowledged (MEMORY_QUORUM). Stop all nodes and start each once with "
+            + "RaftConfig.unsafeRecovery: the group goes on with the longest log that is left, and writes that no disk "
+            + "kept are lost");
+    }
+
+    private String those(boolean[] which) {
+        final List<String> ids = IntStream.range(0, rows.count()).filter(row -> which[row])
+            .mapToObj(row -> Integer.toString(rows.id(row))).collect(Collectors.toList());
+        return String.join(", ", ids);
+    }
+
+    /** What an operator should hear. */
+    public Optional<String> words() {
+        return words;
+    }
+
+    /** The same, null if there is none. Any thread. */
+    public String worthTelling() {
+        return worthTelling;
+    }
+}

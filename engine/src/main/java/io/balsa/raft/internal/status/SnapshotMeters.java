@@ -1,0 +1,31 @@
+package io.balsa.raft.internal.status;
+
+import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.spi.DurationRecorder;
+import io.balsa.raft.spi.Durations;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+
+/** Times the writing and restoring of snapshots, and reports both to Flight Recorder. Belongs to the loop. */
+public final class SnapshotMeters {
+    private final DurationRecorder written = new DurationRecorder();
+    private final DurationRecorder restored = new DurationRecorder();
+
+    public void written(Snapshot snapshot, long tookNs) {
+        record(written, "write", snapshot, tookNs);
+    }
+
+    public void restored(Snapshot snapshot, long tookNs) {
+        record(restored, "restore", snapshot, tookNs);
+    }
+
+    private static void record(DurationRecorder recorder, String action, Snapshot snapshot, long tookNs) {
+        recorder.record(tookNs);
+        if (FlightEvents.areWanted()) {
+            FlightEvents.Snapshot.report(action, snapshot.index(), snapshot.length(), tookNs);
+        }
+    }
+
+    public RaftMetrics.Disk read(boolean diskFull, Durations forces) {
+        return new RaftMetrics.Disk(diskFull, forces, written.read(), restored.read());
+    }
+}

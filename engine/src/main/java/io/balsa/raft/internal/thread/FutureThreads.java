@@ -1,0 +1,216 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.raft.spi.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes the futures of one node on platform threads. A virtual thread would need a free carrier, and the callers
+ * that wait for the answer may hold them all: under a monitor on JDK 21, under a native frame on any JDK.
+ *
+ * <p>What is chained to a future may block, and then keeps its platform thread. So while tasks wait, one thread is
+ * always on its way to the queue. Once a thread is busy for each processor, that one stands by until the queue stops
+ * moving. There is no lock, since a virtual thread without a carrier could be first in line for it.
+ */
+public final class FutureThreads implements Executor {
+    private static final long IDLE_SECONDS = 10;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** A thread that waits for a socket counts as runnable, too, so the patience with such threads has a limit. */
+    private static final int MOST_STALLS = 10;
+
+    private final ThreadFactory factory;
+    private final int processors;
+    private final long stallNs;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicLong taken = new AtomicLong();
+    /** Whether a thread is on its way to {@link #tasks}. */
+    private final AtomicBoolean called = new AtomicBoolean();
+    private final SynchronousQueue<Boolean> idle = new SynchronousQueue<>();
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    /** Threads that will look at {@link #tasks} again. */
+    private final AtomicInteger living = new AtomicInteger();
+    /** Those of them that run tasks. */
+    private final AtomicInteger busy = new AtomicInteger();
+    private volatile @Nullable Thread standby;
+    private volatile boolean closed;
+
+    public FutureThreads(ThreadFactory factory) {
+        this(factory, Runtime.getRuntime().availableProcessors(), STALL_NS);
+    }
+
+    /** @param stallNs how long the queue must stand still before more than {@code processors} threads run tasks */
+    public FutureThreads(ThreadFactory factory, int processors, long stallNs) {
+        this.factory = factory;
+        this.processors = processors;
+        this.stallNs = stallNs;
+    }
+
+    /**
+     * Runs the task on the calling thread only where no memory is left to queue it, or no thread lives and none can
+     * start. Works after close as well.
+     */
+    @Override
+    public void execute(Runnable task) {
+        try {
+            tasks.add(task);
+        } catch (OutOfMemoryError e) {
+            task.run();
+            return;
+        }
+        dispatch();
+    }
+
+    /** Returns once no task waits, or a thread of this pool will come for it. */
+    private void dispatch() {
+        while (!callThread()) {
+            if (living.get() == 0) {
+                final Runnable task = tasks.poll();
+                if (task != null) {
+                    task.run();
+                }
+            } else if (living.get() > busy.get()) {
+                Thread.onSpinWait(); // one is about to be idle, or to end
+            } else {
+                return;
+            }
+        }
+    }
+
+    /** Returns false if tasks wait and no thread could be started. */
+    private boolean callThread() {
+        if (tasks.isEmpty() || !called.compareAndSet(false, true)) {
+            return true;
+        }
+        try {
+            if (!idle.offer(true)) {
+                startThread();
+            }
+            return true;
+        } catch (Error e) { // lack of memory comes under several names
+            called.set(false);
+            return false;
+        }
+    }
+
+    private void startThread() {
+        final Thread thread = factory.newThread(this::serve);
+        threads.add(thread);
+        living.incrementAndGet();
+        try {
+            thread.start();
+        } catch (Error e) {
+            living.decrementAndGet();
+            threads.remove(thread);
+            throw e;
+        }
+    }
+
+    private void serve() {
+        try {
+            do {
+                runTasks();
+            } while (awaitCall());
+        } finally {
+            living.decrementAndGet();
+            dispatch(); // a task may have been left to this thread
+            if (!closed) { // close() must find a thread that is about to end
+                threads.remove(Thread.currentThread());
+            }
+        }
+    }
+
+    private void runTasks() {
+        try {
+            standBy();
+        } catch (OutOfMemoryError e) {
+            // this thread is called and must come, if early
+        }
+        busy.incrementAndGet();
+        called.set(false);
+        try {
+            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                taken.incrementAndGet();
+                callThread(); // if that fails, this thread comes back for the rest
+                task.run();
+                Thread.interrupted(); // one caller's mark must not reach the next
+            }
+        } finally {
+            busy.decrementAndGet();
+            LockSupport.unpark(standby);
+        }
+    }
+
+    /** Waits while a thread is busy for each processor and the queue moves. */
+    private void standBy() {
+        standby = Thread.currentThread();
+        try {
+            long seen = -1;
+            long untilNs = 0;
+            while (busy.get() >= processors && !tasks.isEmpty()) {
+                final long nowNs = System.nanoTime();
+                final long count = taken.get();
+                if (count != seen) {
+                    seen = count;
+                    untilNs = nowNs + patienceNs();
+                } else if (nowNs - untilNs >= 0) {
+                    return;
+                }
+                LockSupport.parkNanos(this, untilNs - nowNs);
+            }
+        } finally {
+            standby = null;
+        }
+    }
+
+    /** Grows with the threads that compute, this one included, since one more would only slow them down. */
+    private long patienceNs() {
+        int runnable = 0;
+        for (final Thread thread : threads) {
+            if (thread.getState() == Thread.State.RUNNABLE && ++runnable == MOST_STALLS) {
+                break;
+            }
+        }
+        return Math.max(1, runnable) * stallNs;
+    }
+
+    private boolean awaitCall() {
+        if (!tasks.isEmpty() && called.compareAndSet(false, true)) {
+            return true; // left to this thread while it was busy
+        }
+        try {
+            return !closed && idle.poll(IDLE_SECONDS, TimeUnit.SECONDS) != null;
+        } catch (InterruptedException e) {
+            return false;
+        }
+    }
+
+    /** Ends each thread once it is idle, and waits at most {@code timeoutNs} for all but the calling one. */
+    public void close(long timeoutNs) {
+        closed = true;
+        final long deadlineNs = System.nanoTime() + timeoutNs;
+        do {
+            while (idle.offer(true)) {
+                // each offer wakes one
+            }
+            threads.removeIf(thread -> thread == Thread.currentThread() || hasEnded(thread, deadlineNs));
+        } while (!threads.isEmpty() && System.nanoTime() - deadlineNs < 0);
+    }
+
+    private static boolean hasEnded(Thread thread, long deadlineNs) {
+        return thread.getState() != Thread.State.NEW
+            && Threads.join(thread, Math.min(POLL_NS, deadlineNs - System.nanoTime()));
+    }
+}

@@ -1,0 +1,104 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.spi.Transport;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * Lets the loop thread sleep when a cycle found nothing to do: until a frame comes, somebody hands something over, or a
+ * timer is due. A loop that looked around instead would take the processor from those whom it waits for.
+ *
+ * <pre>
+ *   AWAKE    a cycle runs
+ *   CALLED   a cycle runs, and something was handed over since it began: another one follows at once
+ *   ASLEEP   the loop waits
+ * </pre>
+ *
+ * <p>Where the transport or the log cannot wake the loop, it sleeps about as long as it has had nothing to do, so that
+ * what was answered soon is noticed soon, and a short time at most.
+ *
+ * <p>With an idle strategy of the program's the loop is never {@code ASLEEP}: it polls, and nobody has to wake it.
+ */
+public final class LoopIdle {
+    private static final int AWAKE = 0;
+    private static final int CALLED = 1;
+    private static final int ASLEEP = 2;
+    private static final long SHORTEST_NAP_NS = 20_000;
+    private static final long LONGEST_NAP_NS = 500_000;
+    private static final long LONGEST_THRIFTY_NAP_NS = 2_000_000;
+
+    private final AtomicInteger state = new AtomicInteger();
+    private final Optional<Transport.Bell> bell;
+    private final Optional<IdleStrategy> strategy;
+    private final long longestNapNs;
+    private volatile Thread sleeper;
+    private long workedNs;
+
+    /**
+     * @param log     see {@link io.balsa.raft.spi.RaftLog#onProgress}
+     * @param bell    see {@link Transport#bell}
+     * @param thrifty see {@link RaftConfig#thrifty}
+     */
+    public LoopIdle(Predicate<Runnable> log, Optional<Transport.Bell> bell, boolean thrifty) {
+        this(log, bell, thrifty, Optional.empty());
+    }
+
+    /** Waits by {@code strategy}, if there is one. */
+    public LoopIdle(Predicate<Runnable> log, Optional<Transport.Bell> bell, boolean thrifty,
+                    Optional<IdleStrategy> strategy) {
+        this.strategy = strategy;
+        this.bell = log.test(this::wake) ? bell : Optional.empty();
+        longestNapNs = thrifty ? LONGEST_THRIFTY_NAP_NS : LONGEST_NAP_NS;
+    }
+
+    /** A cycle begins, which finds everything that was handed over before. */
+    public void begin() {
+        if (state.get() != AWAKE) {
+            state.set(AWAKE);
+        }
+    }
+
+    /** A cycle that began then did something: the next one follows at once. */
+    public void worked(long nowNs) {
+        workedNs = nowNs;
+        if (strategy.isPresent()) {
+            strategy.get().idle(1);
+        }
+    }
+
+    /**
+     * A cycle that began then had nothing to do.
+     *
+     * @param restNs how long the node may be left alone
+     */
+    public void rest(long nowNs, long restNs) {
+        if (strategy.isPresent()) {
+            strategy.get().idle(state.get() == CALLED ? 1 : 0);
+        } else if (state.compareAndSet(AWAKE, ASLEEP)) {
+            Thread.interrupted(); // a thread of the program's factory may have the mark, with which no sleep lasts
+            if (bell.isPresent()) {
+                bell.get().await(restNs);
+            } else {
+                sleeper = Thread.currentThread();
+                LockSupport.parkNanos(this, Math.min(restNs,
+                    Math.clamp(nowNs - workedNs, SHORTEST_NAP_NS, longestNapNs)));
+            }
+        }
+    }
+
+    /** Something was handed to the loop. Any thread. */
+    public void wake() {
+        if (state.getAndSet(CALLED) == ASLEEP) {
+            if (bell.isPresent()) {
+                bell.get().ring();
+            } else {
+                LockSupport.unpark(sleeper);
+            }
+        }
+    }
+}

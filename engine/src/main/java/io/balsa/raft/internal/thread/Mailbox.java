@@ -1,0 +1,65 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.Collection;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/**
+ * Carries requests from any thread to the loop. Each is taken by the loop or refused, exactly once, also when it races
+ * with {@link #close}. There is no lock, for which the loop could queue behind a virtual thread without a carrier.
+ */
+public final class Mailbox<T> {
+    private final Queue<T> queue;
+    private final Consumer<T> refusal;
+    private volatile boolean closed;
+
+    /** @param refusal answers a request that the loop will never take; called on any thread that posts or closes */
+    public Mailbox(Consumer<T> refusal) {
+        this(new ConcurrentLinkedQueue<>(), refusal);
+    }
+
+    Mailbox(Queue<T> queue, Consumer<T> refusal) {
+        this.queue = queue;
+        this.refusal = refusal;
+    }
+
+    public void post(T request) {
+        queue.add(request);
+        if (closed) { // read after the add: either close() sees the request, or this thread sees the close
+            close();
+        }
+    }
+
+    /** Removes the oldest request; null if there is none. */
+    public T poll() {
+        return queue.poll();
+    }
+
+    public void drainTo(Collection<T> taken) {
+        for (T request = queue.poll(); request != null; request = queue.poll()) {
+            taken.add(request);
+        }
+    }
+
+    public boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    /** Counts the requests one by one. */
+    public int size() {
+        return queue.size();
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Refuses the requests that wait, and all later ones. */
+    public void close() {
+        closed = true;
+        for (T request = queue.poll(); request != null; request = queue.poll()) {
+            refusal.accept(request);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.balsa.raft.internal.thread;
+
+import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Why a node stops by itself.
+ *
+ * @param reason one line that says what to do
+ * @param trace  where it came from, null where the reason says all
+ */
+public record Stop(String reason, Throwable trace) {
+    private static final int LONGEST = 1_000;
+
+    /** Describes what a cycle of the loop has thrown. */
+    public static Stop because(Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError error) {
+            return new Stop("this process is out of memory (" + oneLine(thrown) + "): this node stops; "
+                + BufferGrowth.remedy(error) + ", or less to hold, and start it again", thrown);
+        }
+        if (thrown instanceof RaftException) {
+            // Of disks and networks the message says all. A cause beside that is the program's own exception.
+            return new Stop(thrown.getMessage(), thrown.getClass() == RaftException.class ? thrown.getCause() : null);
+        }
+        return new Stop(oneLine(thrown), thrown);
+    }
+
+    /** What {@code thrown} says of itself, if that is code that can be relied upon, and its first line only. */
+    public static String oneLine(Throwable thrown) {
+        try {
+            return oneLine(thrown.toString());
+        } catch (Throwable e) { // a class of the program's
+            return thrown.getClass().getName();
+        }
+    }
+
+    /** Returns the first line of a text, cut to the length that suits a message. */
+    public static String oneLine(String text) {
+        final String line = text.lines().findFirst().orElse("");
+        return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + "...";
+    }
+}

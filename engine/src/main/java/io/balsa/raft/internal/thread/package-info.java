@@ -1,0 +1,9 @@
+/**
+ * Provides a node's threads and the hand-overs between them, and knows no rule of Raft.
+ *
+ * <p>{@code Mailbox} carries requests to the loop, and {@code LoopIdle} wakes it. {@code OffLoop} reads and writes
+ * snapshots on other threads. {@code OffLoopVotes} forces a vote to the disk on one more, while the loop waits and
+ * keeps the network alive. When a call of the state machine is slow, a second thread takes over the loop;
+ * {@code Baton} says which of the two owns it.
+ */
+package io.balsa.raft.internal.thread;

@@ -1,0 +1,95 @@
+package io.balsa.raft.spi;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts a task on a thread of the program's factory, and sees that it arrives there. A factory that pins wraps the
+ * task, and its wrapper may fail on the new thread: the member would then wait for a thread that is gone.
+ */
+@NullMarked
+final class FactoryThread {
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final String name;
+    private final Runnable task;
+    /** Taken by the thread as it begins the task, or by the starter as it gives up: never both. */
+    private final AtomicBoolean taken = new AtomicBoolean();
+    private volatile @Nullable Thread made;
+    private volatile @Nullable Throwable thrown;
+
+    FactoryThread(String name, Runnable task) {
+        this.name = name;
+        this.task = task;
+    }
+
+    /** Returns the thread once it runs the task. After an exception the task never runs. */
+    Thread start(ThreadFactory factory, long patienceNs) {
+        final Thread thread = make(factory);
+        final Thread.UncaughtExceptionHandler programs = thread.getUncaughtExceptionHandler();
+        thread.setUncaughtExceptionHandler((ended, e) -> {
+            thrown = e;
+            if (taken.get()) {
+                programs.uncaughtException(ended, e);
+            }
+        });
+        thread.setName(name);
+        made = thread;
+        thread.start();
+        final long startedNs = System.nanoTime();
+        while (!taken.get() && thread.isAlive() && System.nanoTime() - startedNs < patienceNs) {
+            LockSupport.parkNanos(this, LOOK_NS);
+        }
+        if (!taken.compareAndSet(false, true)) {
+            return thread;
+        }
+        final Throwable cause = thrown;
+        throw refusal("made a thread that " + (cause != null ? "threw " + firstLine(cause) + " before its task"
+            : thread.isAlive() ? "has not begun its task in " + TimeUnit.NANOSECONDS.toMillis(patienceNs) + " ms"
+                : "ended without running its task"),
+            cause);
+    }
+
+    private Thread make(ThreadFactory factory) {
+        final Thread thread;
+        try {
+            thread = factory.newThread(this::run);
+        } catch (VirtualMachineError e) {
+            throw e;
+        } catch (Exception | Error e) {
+            throw refusal("threw " + firstLine(e), e);
+        }
+        if (thread == null) {
+            throw refusal("returned null", null);
+        }
+        if (thread.isVirtual()) {
+            throw refusal("returned a virtual thread, which would keep a carrier from the callers", null);
+        }
+        if (thread.getState() != Thread.State.NEW) {
+            throw refusal("returned a thread that was started before", null);
+        }
+        return thread;
+    }
+
+    private void run() {
+        if (Thread.currentThread() == made && taken.compareAndSet(false, true)) {
+            Thread.interrupted(); // a mark that the wrapper has left would close the first file that is used
+            task.run();
+        }
+    }
+
+    private RaftException refusal(String what, @Nullable Throwable cause) {
+        final String message = "thread " + name + " cannot start: its ThreadFactory " + what
+            + "; let the factory return a new platform thread that runs the task, or leave it out";
+        return cause == null ? new RaftException(message) : new RaftException(message, cause);
+    }
+
+    static String firstLine(Throwable thrown) {
+        return thrown.toString().lines().findFirst().orElse("");
+    }
+}

@@ -1,0 +1,56 @@
+package io.balsa.raft.spi;
+
+import java.util.function.Supplier;
+
+import org.agrona.concurrent.IdleStrategy;
+
+/** Runs the program's idle strategy on a member's thread, and says whose fault it is when the strategy fails. */
+final class GuardedIdleStrategy implements IdleStrategy {
+    private final IdleStrategy strategy;
+    private final String threadName;
+
+    private GuardedIdleStrategy(IdleStrategy strategy, String threadName) {
+        this.strategy = strategy;
+        this.threadName = threadName;
+    }
+
+    static IdleStrategy of(Supplier<? extends IdleStrategy> supplier, String threadName) {
+        final String refusal = "thread " + threadName + " cannot start: the supplier of its IdleStrategy ";
+        final String remedy = "; fix the supplier, or leave it out";
+        final IdleStrategy strategy;
+        try {
+            strategy = supplier.get();
+        } catch (VirtualMachineError e) {
+            throw e;
+        } catch (Exception | Error e) {
+            throw new RaftException(refusal + "threw " + FactoryThread.firstLine(e) + remedy, e);
+        }
+        if (strategy == null) {
+            throw new RaftException(refusal + "returned null" + remedy);
+        }
+        return new GuardedIdleStrategy(strategy, threadName);
+    }
+
+    @Override
+    public void idle(int workCount) {
+        try {
+            strategy.idle(workCount);
+        } catch (VirtualMachineError e) { // not the strategy's: the fault of a mapped page may be thrown anywhere
+            throw e;
+        } catch (Exception | Error e) {
+            throw new RaftException("the IdleStrategy of thread " + threadName + " threw "
+                + FactoryThread.firstLine(e) + "; fix the strategy, or leave it out, and start this node again", e);
+        }
+        Thread.interrupted(); // a mark that the strategy has left would close the next file that is used
+    }
+
+    @Override
+    public void idle() {
+        idle(0);
+    }
+
+    @Override
+    public void reset() {
+        idle(1);
+    }
+}

@@ -1,0 +1,58 @@
+package io.balsa.raft.spi;
+
+/**
+ * Numbers the stored formats and the meanings of entries, and names the first level of each feature. A group's level
+ * stands in its {@link Membership} and never falls. A member writes what a level adds only once that level is
+ * committed, and a level that has been released never changes.
+ */
+public final class Levels {
+    /** Fixed members, commands and snapshots. Every group is founded at this level. */
+    public static final int FIRST = 1;
+    /** Changes of members, hand-overs, and reads at followers. */
+    public static final int MEMBERS = 2;
+    /** Sessions and cluster time. */
+    public static final int SESSIONS = 2;
+    /** The store's lifetimes, collections, transactions, scripts and users. */
+    public static final int STORE_TYPES = 2;
+    /** MapReduce jobs with packed splits, checked inputs, indexed map outputs and commands as tasks. */
+    public static final int PACKED_JOBS = 3;
+    /** Lifetimes and timers that count logged monotonic time. */
+    public static final int MONOTONIC_TIME = 4;
+    /** The store's streams. */
+    public static final int STREAMS = 4;
+    /** Scripts of the store that build on entries under way. */
+    public static final int PIPELINED_SCRIPTS = 4;
+    /** Entries of the store that count their work as they do it, and name the memory that they may take. */
+    public static final int COUNTED_WORK = 4;
+    /** Changes of members that a follower passes on. Nothing is stored, so the leader only has to know this level. */
+    public static final int FORWARDED_CHANGES = 4;
+    /** Connections to the store's leader that the clients of another node share. */
+    public static final int SHARED_FORWARDING = 4;
+    /** State hashes that carry their version. */
+    public static final int HASH_VERSIONS = 4;
+    /** Typed values in a form that keeps every component, whatever its annotations. */
+    public static final int EXACT_RECORDS = 4;
+
+    private static final int NEWEST = MONOTONIC_TIME;
+
+    private Levels() {
+    }
+
+    /** Returns the highest level that this version knows. It is a method, since compilers copy constants. */
+    public static int newest() {
+        return NEWEST;
+    }
+
+    /**
+     * Stops a node that could misread what its group has stored.
+     *
+     * @param known the highest level that the node's program and storage know
+     * @throws RaftException when the group's level is higher
+     */
+    public static void requireKnown(int level, int known) {
+        if (level > known) {
+            throw new RaftException("this group is at level " + level + ", and this program knows levels up to " + known
+                + ": start the program that the other members run; the directory needs no repair");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.balsa.raft.internal.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.raft.SubmitOutcome;
+import org.junit.jupiter.api.Test;
+
+/** Waits for outcomes in the only worker of a pool. */
+class SubmissionTest {
+    @Test
+    void aPoolGoesOnWhileItsWorkerWaits() throws Exception {
+        final Submission<Long> submission = Submission.ofSession(Duration.ofSeconds(60));
+        final SubmitOutcome<Long> applied = new SubmitOutcome.Applied<>(1, 1L);
+        try (ForkJoinPool pool = new ForkJoinPool(1)) {
+            assertEquals(applied, awaitIn(pool, submission, () -> pool.execute(() -> submission.answer(applied))));
+        }
+    }
+
+    @Test
+    void aPoolThatMayNotGrowStillGetsAnOutcome() throws Exception {
+        try (ForkJoinPool pool = new ForkJoinPool(1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 1, 1,
+            1, null, 1, TimeUnit.MINUTES)) {
+            assertEquals(new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.NO_LEADER),
+                awaitIn(pool, Submission.ofSession(Duration.ofMillis(20)), () -> {}));
+        }
+    }
+
+    private static SubmitOutcome<Long> awaitIn(ForkJoinPool pool, Submission<Long> submission, Runnable first)
+        throws Exception {
+        // Unlike a task of the pool, this future is never run by the thread that waits for it.
+        return CompletableFuture.supplyAsync(() -> {
+            first.run();
+            return submission.await(() -> SubmitOutcome.Reason.NO_LEADER);
+        }, pool).get();
+    }
+}

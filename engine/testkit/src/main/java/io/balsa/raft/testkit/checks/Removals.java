@@ -1,0 +1,56 @@
+package io.balsa.raft.testkit.checks;
+
+import java.util.Optional;
+
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Membership.Member;
+import io.balsa.raft.testkit.LogEntry;
+
+/** Checks that a directory takes itself for out only on proof. */
+public final class Removals {
+    private Removals() {
+    }
+
+    /**
+     * Requires a committed membership that lacks this server, or has given its id to another directory after this one.
+     * The entry that named this directory may have been lost, so its own log counts too.
+     *
+     * @param own       the last entry of the server's log; null if there is none
+     * @param committed the last committed entry; null if there is none
+     */
+    public static void requireProof(int server, long store, LogEntry own, LogEntry committed) {
+        final long namedAt = namingIndex(server, store, own);
+        boolean isSucceeded = false;
+        boolean wasAbsent = false;
+        boolean wasNamed = false;
+        LogEntry entry = committed == null ? null : committed.configuration();
+        while (entry != null) {
+            final Optional<Long> named = Deciders.members(entry).find(server).map(Member::store);
+            if (named.isEmpty()) {
+                if (entry.index() >= namedAt) {
+                    return;
+                }
+                wasAbsent = true;
+            } else if (named.get() == store) {
+                if (isSucceeded || wasAbsent) {
+                    return;
+                }
+                wasNamed = true;
+            } else {
+                isSucceeded |= named.get() != Membership.ANY_STORE;
+            }
+            entry = entry.previous() == null ? null : entry.previous().configuration();
+        }
+        if (!wasAbsent || wasNamed) {
+            throw new Violation("Who is out: n" + server + " takes itself for out, but no committed membership has"
+                + " removed or replaced its directory");
+        }
+    }
+
+    /** Returns the index of a log's newest membership if that names this directory, else the greatest index. */
+    private static long namingIndex(int server, long store, LogEntry last) {
+        final LogEntry newest = last == null ? null : last.configuration();
+        return newest != null && Deciders.members(newest).find(server).filter(seat -> seat.store() == store).isPresent()
+            ? newest.index() : Long.MAX_VALUE;
+    }
+}

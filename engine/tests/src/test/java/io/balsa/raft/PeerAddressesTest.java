@@ -1,0 +1,72 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.EnvelopeEncoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
+import io.balsa.raft.wire.Wish;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Checks that members find each other when they look for each other at former addresses. */
+class PeerAddressesTest {
+    /** Node 1 leads, and all know where the others are. */
+    private static AgentGroup group(int nodes) {
+        final AgentGroup group = new AgentGroup(nodes, 64, 256, 64 << 10, id -> new Ledger(0));
+        for (int id = 1; id <= nodes; id++) {
+            group.network.port(id).at = "host" + id;
+            for (int peer = 1; peer <= nodes; peer++) {
+                group.network.port(id).locate(peer, "host" + peer);
+            }
+            group.restarts(id, new Ledger(0));
+        }
+        group.elect(1);
+        group.runsFor(1_000);
+        return group;
+    }
+
+    /** Making a peer's buffers anew for each greeting would keep all loops too busy to hold on to a leader. */
+    @Test
+    void theSilenceOfANewcomerCountsFromItsFirstGreeting() {
+        final FedNode node = FedNode.leader();
+        node.waits(100);
+        node.takes(new ScriptedPeer(4).hello(Wish.TO_JOIN, BooleanType.NO, "d").stream().map(frame -> {
+            new EnvelopeEncoder().wrap(new UnsafeBuffer(frame), MessageHeaderEncoder.ENCODED_LENGTH)
+                .toBoot(Links.UNKNOWN);
+            return frame;
+        }).toList());
+        node.waits(20);
+        assertEquals("d", node.addressOf(4));
+        node.waits(100);
+        assertEquals("", node.addressOf(4));
+    }
+
+    @Test
+    void aMemberAsksAPeerThatAnswersWhereTheLeaderIs() {
+        final AgentGroup group = group(3);
+        group.network.port(1).locate(3, "former");
+        group.network.port(3).locate(1, "former");
+        group.runsFor(3_000);
+        assertEquals(1, group.agent(3).status().leaderId());
+    }
+
+    @Test
+    void twoVotersWithoutALeaderFindEachOtherThroughAServerWithoutAVote() {
+        final AgentGroup group = group(3);
+        group.network.port(2).locate(3, "former");
+        group.network.port(3).locate(2, "former");
+        group.restarts(1, new Ledger(0), storage -> storage.wipedAs(Storage.Standing.VOTE_LOST));
+        group.runsUntil(() -> group.agent(2).status().leaderId() > 1, "node 2 or 3 leads");
+    }
+
+    @Test
+    void aGreetingToAFormerRunStillTellsWhereItsSenderIs() {
+        final AgentGroup group = group(2);
+        group.network.port(2).locate(1, "former");
+        group.restarts(2, new Ledger(0));
+        group.runsUntil(() -> group.agent(2).status().leaderId() > 0, "node 2 knows a leader");
+    }
+}

@@ -1,0 +1,50 @@
+package io.balsa.typed;
+
+import java.lang.reflect.Array;
+import java.util.random.RandomGenerator;
+
+/** Stores an array of anything but bytes. */
+record ArrayShape(Class<?> elementType, Shape element) implements Shape {
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        out.begin(Cbor.OPEN_ARRAY);
+        for (int i = 0, length = Array.getLength(value); i < length; i++) {
+            element.write(Array.get(value, i), out);
+        }
+        out.end();
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        in.begin(Cbor.OPEN_ARRAY);
+        Object all = Array.newInstance(elementType, 4);
+        int length = 0;
+        while (in.hasNext()) {
+            if (length == Array.getLength(all)) {
+                all = resized(all, length, Math.addExact(length, length / 2));
+            }
+            Array.set(all, length++, element.read(in));
+        }
+        return resized(all, length, length);
+    }
+
+    @Override
+    public Object copy(Object value) {
+        return resized(value, Array.getLength(value), Array.getLength(value));
+    }
+
+    @Override
+    public Object sample(RandomGenerator random, int room) {
+        final Object all = Array.newInstance(elementType, room > 0 ? random.nextInt(8) : 0);
+        for (int i = 0; i < Array.getLength(all); i++) {
+            Array.set(all, i, element.sampleOrNull(random, room - 1));
+        }
+        return all;
+    }
+
+    private Object resized(Object array, int used, int length) {
+        final Object other = Array.newInstance(elementType, length);
+        System.arraycopy(array, 0, other, 0, used);
+        return other;
+    }
+}

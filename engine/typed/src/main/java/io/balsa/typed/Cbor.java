@@ -1,0 +1,31 @@
+package io.balsa.typed;
+
+/** Names the first bytes of CBOR's items (RFC 8949, section 3). */
+final class Cbor {
+    /** The simple value 4, which stands before a value in the exact form. The former form never begins with it. */
+    static final int MARK = 0xE4;
+    /**
+     * Bounds the stack of a reader, and ends a list that contains itself. Optionals and scalars do not count, as in the
+     * former form.
+     */
+    static final int DEEPEST = 1_000;
+
+    static final int UNSIGNED = 0x00;
+    static final int NEGATIVE = 0x20;
+    static final int BYTES = 0x40;
+    static final int TEXT = 0x60;
+    static final int OPEN_ARRAY = 0x9F;
+    static final int OPEN_MAP = 0xBF;
+    static final int FALSE = 0xF4;
+    static final int TRUE = 0xF5;
+    static final int NULL = 0xF6;
+    static final int FLOAT = 0xFA;
+    static final int DOUBLE = 0xFB;
+    static final int END = 0xFF;
+
+    /** An argument below this lies in the first byte; this one and the next three announce 1, 2, 4 and 8 bytes. */
+    static final int ONE_BYTE = 24;
+
+    private Cbor() {
+    }
+}

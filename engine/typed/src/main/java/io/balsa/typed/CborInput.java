@@ -1,0 +1,207 @@
+package io.balsa.typed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the items that {@link CborOutput} wrote, in place from an array or from a stream. Other bytes throw
+ * {@link IllegalArgumentException}, and a failing stream {@link UncheckedIOException}.
+ */
+final class CborInput {
+    private static final int KIND = 0xE0;
+    private static final byte[] NOTHING = {};
+
+    private final @Nullable InputStream stream;
+    private byte[] bytes;
+    private int at;
+    private int limit;
+    private int depth;
+    private int nameLength;
+
+    /** Reads from the arrays that {@link #wrap} names. */
+    CborInput() {
+        stream = null;
+        bytes = NOTHING;
+    }
+
+    CborInput(InputStream stream, int bufferBytes) {
+        this.stream = stream;
+        bytes = new byte[bufferBytes];
+    }
+
+    /** Starts the next value. */
+    CborInput wrap(byte[] array, int offset, int length) {
+        bytes = array;
+        at = offset;
+        limit = offset + length;
+        depth = 0;
+        return this;
+    }
+
+    /** Consumes the next byte if it is this one. */
+    boolean skip(int value) {
+        if (peek() != value) {
+            return false;
+        }
+        at++;
+        return true;
+    }
+
+    /** Consumes the start or end of an array that does not count against {@link Cbor#DEEPEST}. */
+    void bracket(int value) {
+        expect(skip(value), value == Cbor.END ? "the end of a value" : "a sequence");
+    }
+
+    void begin(int kind) {
+        expect(skip(kind), kind == Cbor.OPEN_MAP ? "a record or map" : "a sequence");
+        if (++depth > Cbor.DEEPEST) {
+            throw new IllegalArgumentException("its values are nested more than " + Cbor.DEEPEST + " deep");
+        }
+    }
+
+    /** Returns whether the open array or map has another item, and closes it otherwise. */
+    boolean hasNext() {
+        if (skip(Cbor.END)) {
+            depth--;
+            return false;
+        }
+        return true;
+    }
+
+    void end() {
+        expect(!hasNext(), "the end of a value");
+    }
+
+    boolean truth() {
+        final boolean value = skip(Cbor.TRUE);
+        expect(value || skip(Cbor.FALSE), "a boolean");
+        return value;
+    }
+
+    long number() {
+        return (peek() & KIND) == Cbor.NEGATIVE ? ~head(Cbor.NEGATIVE, "a number") : head(Cbor.UNSIGNED, "a number");
+    }
+
+    long number(long lowest, long highest) {
+        final long value = number();
+        if (value < lowest || value > highest) {
+            throw new IllegalArgumentException(value + " is out of the range " + lowest + " to " + highest);
+        }
+        return value;
+    }
+
+    long bits(int first, int count) {
+        expect(skip(first), "a floating-point number");
+        return bits(count);
+    }
+
+    String text() {
+        if ((peek() & KIND) == Cbor.BYTES) {
+            return ByteBuffer.wrap(bytes()).asCharBuffer().toString();
+        }
+        final int length = string(Cbor.TEXT, "a text");
+        return new String(bytes, at - length, length, UTF_8);
+    }
+
+    byte[] bytes() {
+        final int length = string(Cbor.BYTES, "bytes");
+        return Arrays.copyOfRange(bytes, at - length, at);
+    }
+
+    /** Reads a name without making a string of it, and returns its place among these, or -1. */
+    int name(byte[][] names) {
+        nameLength = string(Cbor.TEXT, "a name");
+        for (int i = 0; i < names.length; i++) {
+            if (names[i].length == nameLength && Arrays.equals(names[i], 0, nameLength, bytes, at - nameLength, at)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the name that was read just now. */
+    String lastName() {
+        return new String(bytes, at - nameLength, nameLength, UTF_8);
+    }
+
+    void requireEnd() {
+        if (has(1)) {
+            throw new IllegalArgumentException("bytes follow its end");
+        }
+    }
+
+    /** Passes over a string, which then lies before {@link #at}, and returns its length. */
+    private int string(int kind, String what) {
+        final int length = (int) Math.min(head(kind, what), Integer.MAX_VALUE);
+        require(length);
+        at += length;
+        return length;
+    }
+
+    private long head(int kind, String what) {
+        final int small = peek() - kind;
+        expect(small >= 0 && small < Cbor.ONE_BYTE + 4, what);
+        at++;
+        final long argument = small < Cbor.ONE_BYTE ? small : bits(1 << (small - Cbor.ONE_BYTE));
+        expect(argument >= 0, "a number of 63 bits");
+        return argument;
+    }
+
+    private long bits(int count) {
+        require(count);
+        long bits = 0;
+        for (int i = 0; i < count; i++) {
+            bits = bits << Byte.SIZE | Byte.toUnsignedInt(bytes[at++]);
+        }
+        return bits;
+    }
+
+    private int peek() {
+        require(1);
+        return Byte.toUnsignedInt(bytes[at]);
+    }
+
+    private static void expect(boolean found, String what) {
+        if (!found) {
+            throw new IllegalArgumentException("the bytes hold something else in place of " + what);
+        }
+    }
+
+    private void require(int count) {
+        if (!has(count)) {
+            throw new IllegalArgumentException("the bytes end within a value");
+        }
+    }
+
+    /** Makes so many bytes available. The buffer grows only as they arrive, so a damaged length costs no memory. */
+    private boolean has(int count) {
+        if (limit - at >= count || stream == null) {
+            return limit - at >= count;
+        }
+        System.arraycopy(bytes, at, bytes, 0, limit - at);
+        limit -= at;
+        at = 0;
+        try {
+            while (limit < count) {
+                if (limit == bytes.length) {
+                    bytes = Arrays.copyOf(bytes, (int) Math.min(count, 2L * limit));
+                }
+                final int read = stream.read(bytes, limit, bytes.length - limit);
+                if (read < 0) {
+                    return false;
+                }
+                limit += read;
+            }
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.balsa.typed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+import org.jspecify.annotations.Nullable;
+
+/** Writes the items of one value, to an array or to a stream. A failing stream throws {@link UncheckedIOException}. */
+final class CborOutput {
+    private static final int FIRST_BYTES = 64;
+    private static final int KEPT_BYTES = 4 << 10;
+
+    private final @Nullable OutputStream stream;
+    private byte[] bytes;
+    private int length;
+    private int depth;
+    private boolean checksConstructors = true;
+
+    /** Writes to an array that grows. */
+    CborOutput() {
+        stream = null;
+        bytes = new byte[FIRST_BYTES];
+    }
+
+    CborOutput(OutputStream stream, int bufferBytes) {
+        this.stream = stream;
+        bytes = new byte[bufferBytes];
+    }
+
+    /** Starts the next value, in the same array unless a large value has made it grow. */
+    void reset() {
+        length = 0;
+        depth = 0;
+        if (bytes.length > KEPT_BYTES) {
+            bytes = new byte[FIRST_BYTES];
+        }
+    }
+
+    void put(int value) {
+        if (length == bytes.length) {
+            makeRoom(1);
+        }
+        bytes[length++] = (byte) value;
+    }
+
+    /** Begins an array or a map, which {@link #end} closes. */
+    void begin(int kind) {
+        if (++depth > Cbor.DEEPEST) {
+            throw new IllegalArgumentException("its values are nested more than " + Cbor.DEEPEST + " deep");
+        }
+        put(kind);
+    }
+
+    void end() {
+        depth--;
+        put(Cbor.END);
+    }
+
+    void number(long value) {
+        head(value < 0 ? Cbor.NEGATIVE : Cbor.UNSIGNED, value < 0 ? ~value : value);
+    }
+
+    /** Writes a first byte, and the lowest bytes of {@code bits} behind it. */
+    void bits(int first, long bits, int count) {
+        put(first);
+        for (int shift = Byte.SIZE * (count - 1); shift >= 0; shift -= Byte.SIZE) {
+            put((int) (bits >>> shift));
+        }
+    }
+
+    /** Writes UTF-8, or a byte string of UTF-16 for a text with half of a surrogate pair, which UTF-8 cannot hold. */
+    void text(String text) {
+        int ascii = 0;
+        while (ascii < text.length() && text.charAt(ascii) < 0x80) {
+            ascii++;
+        }
+        if (ascii == text.length()) {
+            head(Cbor.TEXT, ascii);
+            for (int i = 0; i < ascii; i++) {
+                put(text.charAt(i));
+            }
+        } else if (isWellFormed(text, ascii)) {
+            string(Cbor.TEXT, text.getBytes(UTF_8));
+        } else {
+            final ByteBuffer chars = ByteBuffer.allocate(Character.BYTES * text.length());
+            chars.asCharBuffer().put(text);
+            string(Cbor.BYTES, chars.array());
+        }
+    }
+
+    private static boolean isWellFormed(String text, int from) {
+        int at = from;
+        while (at < text.length()) {
+            final int point = text.codePointAt(at);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                return false;
+            }
+            at += Character.charCount(point);
+        }
+        return true;
+    }
+
+    void string(int kind, byte[] content) {
+        head(kind, content.length);
+        int done = 0;
+        while (done < content.length) {
+            if (length == bytes.length) {
+                makeRoom(content.length - done);
+            }
+            final int count = Math.min(content.length - done, bytes.length - length);
+            System.arraycopy(content, done, bytes, length, count);
+            length += count;
+            done += count;
+        }
+    }
+
+    private void head(int kind, long argument) {
+        if (argument < Cbor.ONE_BYTE) {
+            put(kind | (int) argument);
+        } else {
+            final int size = argument < 1L << 8 ? 0 : argument < 1L << 16 ? 1 : argument < 1L << 32 ? 2 : 3;
+            bits(kind | (Cbor.ONE_BYTE + size), argument, 1 << size);
+        }
+    }
+
+    private void makeRoom(int wanted) {
+        if (stream == null) {
+            bytes = Arrays.copyOf(bytes, Math.addExact(length, Math.max(length, wanted + 16)));
+        } else {
+            flush();
+        }
+    }
+
+    /** Passes what is buffered to the stream, if there is one. */
+    void flush() {
+        if (stream != null) {
+            try {
+                stream.write(bytes, 0, length);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            length = 0;
+        }
+    }
+
+    byte[] toByteArray() {
+        return Arrays.copyOf(bytes, length);
+    }
+
+    /** Leaves it to the caller to find out whether the records come back through their constructors. */
+    void trustConstructors() {
+        checksConstructors = false;
+    }
+
+    boolean checksConstructors() {
+        return checksConstructors;
+    }
+}

@@ -1,0 +1,101 @@
+package io.balsa.typed;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores a collection as an array, in its order. Where the declared type is {@code Collection}, a first boolean says
+ * whether it is a set, since a set equals no list.
+ *
+ * @param factory makes the empty collection that reading fills
+ */
+record CollectionShape(String place, Class<?> declared, Shape element, Supplier<Collection<@Nullable Object>> factory)
+    implements Shape {
+    /** Refuses an order that reading could not bring back. */
+    static void requireNaturalOrder(String place, @Nullable Comparator<?> order) {
+        if (order != null && !order.equals(Comparator.naturalOrder())) {
+            throw new IllegalArgumentException(place + " has a comparator, which cannot be stored; use the natural"
+                + " order, or declare a Map or Set and sort it in restore");
+        }
+    }
+
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        if (SortedSet.class.isAssignableFrom(declared)) {
+            requireNaturalOrder(place, ((SortedSet<?>) value).comparator());
+        }
+        out.begin(Cbor.OPEN_ARRAY);
+        if (declared == Collection.class) {
+            out.put(value instanceof Set ? Cbor.TRUE : Cbor.FALSE);
+        }
+        for (final Object one : (Collection<?>) value) {
+            element.write(one, out);
+        }
+        out.end();
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        return readElements(in, false);
+    }
+
+    /** Reads the collection; if {@code keepsAll}, refuses an element that a set would drop. */
+    Object readElements(CborInput in, boolean keepsAll) {
+        in.begin(Cbor.OPEN_ARRAY);
+        final Collection<@Nullable Object> all = empty(declared == Collection.class && in.truth());
+        while (in.hasNext()) {
+            if (!all.add(element.read(in)) && keepsAll) {
+                throw Persistent.collision(place);
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public Object copy(Object value) {
+        final Collection<@Nullable Object> all = empty(declared == Collection.class && value instanceof Set);
+        all.addAll((Collection<?>) value);
+        return all;
+    }
+
+    @Override
+    public Object view(Object value) {
+        return !declared.isInterface() || declared == Deque.class ? copy(value) : switch (value) {
+            case NavigableSet<?> set when declared == NavigableSet.class -> Collections.unmodifiableNavigableSet(set);
+            case SortedSet<?> set when declared == SortedSet.class -> Collections.unmodifiableSortedSet(set);
+            case SequencedSet<?> set -> Collections.unmodifiableSequencedSet(set);
+            case Set<?> set -> Collections.unmodifiableSet(set);
+            case List<?> list -> Collections.unmodifiableList(list);
+            default -> Collections.unmodifiableCollection((Collection<?>) value);
+        };
+    }
+
+    @Override
+    public Object sample(RandomGenerator random, int room) {
+        final Collection<@Nullable Object> all = empty(declared == Collection.class && random.nextBoolean());
+        for (int left = room > 0 ? random.nextInt(4) : 0; left > 0; left--) {
+            final Object one = element.sampleOrNull(random, room - 1);
+            if (one != null || !(all instanceof SortedSet || all instanceof EnumSet)) {
+                all.add(one);
+            }
+        }
+        return all;
+    }
+
+    private Collection<@Nullable Object> empty(boolean set) {
+        return set ? new LinkedHashSet<>() : factory.get();
+    }
+}

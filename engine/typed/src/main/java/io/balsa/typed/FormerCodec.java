@@ -1,0 +1,162 @@
+package io.balsa.typed;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.balsa.raft.spi.Levels;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and reads the former form, which groups below {@link Levels#EXACT_RECORDS} store: Jackson's CBOR, with all of
+ * its annotations in force. Old bytes mean what this mapper makes of them, so its settings must stay.
+ */
+final class FormerCodec {
+    private static final List<Class<?>> PRIMITIVES =
+        List.of(boolean.class, byte.class, short.class, char.class, int.class, long.class, float.class, double.class);
+
+    private final String name;
+    private final ObjectWriter writer;
+    private final ObjectReader reader;
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+    private interface Named {}
+
+    /** Keeps a component that is declared as one record free of a name, wherever else its interface is used. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NONE)
+    private interface Unnamed {}
+
+    /**
+     * Makes the codec of a type.
+     *
+     * @param closesGaps whether to add {@link FormerGaps}
+     */
+    FormerCodec(JavaType type, Map<Class<?>, Map<String, Class<?>>> sealed, boolean closesGaps) {
+        final ObjectMapper mapper = closesGaps ? mapper().registerModule(new FormerGaps()) : mapper();
+        sealed.forEach((parent, records) -> {
+            mapper.addMixIn(parent, Named.class);
+            records.forEach((stored, record) -> mapper.addMixIn(record, Unnamed.class)
+                .registerSubtypes(new NamedType(record, stored)));
+        });
+        name = type.getRawClass().getSimpleName();
+        writer = mapper.writerFor(type);
+        reader = mapper.readerFor(type);
+    }
+
+    private static ObjectMapper mapper() {
+        // What was written must be readable, however long: the log and the snapshots have limits of their own.
+        final StreamReadConstraints anyLength = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE)
+            .maxNameLength(Integer.MAX_VALUE).maxNumberLength(Integer.MAX_VALUE).build();
+        final CBORFactory factory = CBORFactory.builder().streamReadConstraints(anyLength)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // its table throws when keys of maps collide
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET).disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
+        final ObjectMapper mapper = CBORMapper.builder(factory)
+            .addModules(new Jdk8Module(), new JavaTimeModule(), ExactTexts.module(),
+                new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+            .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
+            .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+            .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
+            .defaultPropertyInclusion(only(JsonInclude.Include.NON_ABSENT))
+            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS, SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
+                SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+        PRIMITIVES.forEach(type -> mapper.configOverride(type).setIncludeAsProperty(
+            only(JsonInclude.Include.NON_DEFAULT)));
+        return mapper;
+    }
+
+    private static JsonInclude.Value only(JsonInclude.Include components) {
+        return JsonInclude.Value.construct(components, JsonInclude.Include.ALWAYS);
+    }
+
+    byte[] encode(@Nullable Object value) {
+        try {
+            return writer.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(placeOf(e) + " cannot be written: " + words(e), e);
+        }
+    }
+
+    @Nullable
+    Object decode(byte[] bytes, int offset, int length) {
+        try {
+            return reader.readValue(bytes, offset, length);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    void write(@Nullable Object value, OutputStream out) throws IOException {
+        writer.writeValue(out, value);
+    }
+
+    @Nullable
+    Object read(InputStream in) throws IOException {
+        try {
+            return reader.readValue(in);
+        } catch (JsonProcessingException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private IllegalArgumentException unreadable(IOException cause) {
+        final String advice = "; run the version of the program that wrote it";
+        return new IllegalArgumentException(switch (cause) {
+            case InvalidTypeIdException e ->
+                e.getBaseType().getRawClass().getSimpleName() + " has no record " + e.getTypeId() + advice;
+            case UnrecognizedPropertyException e ->
+                e.getReferringClass().getSimpleName() + " has no component " + e.getPropertyName() + advice;
+            case JsonProcessingException e -> placeOf(e) + " cannot be read: " + words(e);
+            default -> name + " cannot be read: " + cause.getMessage();
+        }, cause);
+    }
+
+    /** Returns the innermost component that Jackson was at. */
+    private String placeOf(JsonProcessingException failure) {
+        if (failure instanceof JsonMappingException mapping) {
+            for (final JsonMappingException.Reference step : mapping.getPath().reversed()) {
+                final Class<?> owner =
+                    step.getFrom() instanceof Class<?> type ? type : ClassUtil.classOf(step.getFrom());
+                if (owner != null && owner.isRecord()) {
+                    return owner.getSimpleName() + "." + step.getFieldName();
+                }
+            }
+        }
+        return name;
+    }
+
+    private static String words(JsonProcessingException failure) {
+        return String.valueOf(failure.getOriginalMessage()).lines().findFirst().orElse("");
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.typed;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores a map in its order. A key is written as any other value is.
+ *
+ * @param factory makes the empty map that reading fills
+ */
+record MapShape(String place, Class<?> declared, Shape keys, Shape values,
+                Supplier<Map<Object, @Nullable Object>> factory)
+    implements Shape {
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        if (SortedMap.class.isAssignableFrom(declared)) {
+            CollectionShape.requireNaturalOrder(place, ((SortedMap<?, ?>) value).comparator());
+        }
+        out.begin(Cbor.OPEN_MAP);
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+            if (entry.getKey() == null) {
+                throw new IllegalArgumentException(place + " has a null key; remove it, and refuse it where it enters");
+            }
+            keys.writePresent(entry.getKey(), out);
+            values.write(entry.getValue(), out);
+        }
+        out.end();
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        return readEntries(in, false);
+    }
+
+    /** Reads the map; if {@code keepsAll}, refuses a key that would replace another. */
+    Object readEntries(CborInput in, boolean keepsAll) {
+        in.begin(Cbor.OPEN_MAP);
+        final Map<Object, @Nullable Object> all = factory.get();
+        while (in.hasNext()) {
+            final int before = all.size();
+            all.put(keys.readPresent(in), values.read(in));
+            if (keepsAll && all.size() == before) {
+                throw Persistent.collision(place);
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public Object copy(Object value) {
+        final Map<Object, @Nullable Object> all = factory.get();
+        all.putAll((Map<?, ?>) value);
+        return all;
+    }
+
+    @Override
+    public Object view(Object value) {
+        return !declared.isInterface() ? copy(value) : switch (value) {
+            case NavigableMap<?, ?> map when declared != Map.class -> Collections.unmodifiableNavigableMap(map);
+            case SortedMap<?, ?> map when declared != Map.class -> Collections.unmodifiableSortedMap(map);
+            case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);
+            default -> Collections.unmodifiableMap((Map<?, ?>) value);
+        };
+    }
+
+    @Override
+    public Object sample(RandomGenerator random, int room) {
+        final Map<Object, @Nullable Object> all = factory.get();
+        for (int left = room > 0 ? random.nextInt(4) : 0; left > 0; left--) {
+            final Object key = keys.sample(random, room - 1);
+            if (key != null) {
+                all.put(key, values.sampleOrNull(random, room - 1));
+            }
+        }
+        return all;
+    }
+}

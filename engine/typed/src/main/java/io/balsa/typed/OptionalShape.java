@@ -1,0 +1,78 @@
+package io.balsa.typed;
+
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores an optional value as an array of at most one element, which keeps nested ones apart. Null is stored as an
+ * empty one, as in the former form.
+ *
+ * @param wrap   makes one that is present
+ * @param unwrap returns the content of one that is present
+ */
+record OptionalShape(Shape content, Object absent, UnaryOperator<Object> wrap, UnaryOperator<Object> unwrap)
+    implements Shape {
+    static OptionalShape of(Class<?> type, Shape content) {
+        if (type == OptionalInt.class) {
+            return new OptionalShape(content, OptionalInt.empty(), value -> OptionalInt.of((Integer) value),
+                value -> ((OptionalInt) value).orElseThrow());
+        }
+        if (type == OptionalLong.class) {
+            return new OptionalShape(content, OptionalLong.empty(), value -> OptionalLong.of((Long) value),
+                value -> ((OptionalLong) value).orElseThrow());
+        }
+        if (type == OptionalDouble.class) {
+            return new OptionalShape(content, OptionalDouble.empty(), value -> OptionalDouble.of((Double) value),
+                value -> ((OptionalDouble) value).orElseThrow());
+        }
+        return new OptionalShape(content, Optional.empty(), Optional::of,
+            value -> ((Optional<?>) value).orElseThrow());
+    }
+
+    @Override
+    public void write(@Nullable Object value, CborOutput out) {
+        writePresent(value == null ? absent : value, out);
+    }
+
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        out.put(Cbor.OPEN_ARRAY);
+        if (!value.equals(absent)) {
+            content.writePresent(unwrap.apply(value), out);
+        }
+        out.put(Cbor.END);
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        in.bracket(Cbor.OPEN_ARRAY);
+        if (in.skip(Cbor.END)) {
+            return absent;
+        }
+        final Object value = content.readPresent(in);
+        in.bracket(Cbor.END);
+        return wrap.apply(value);
+    }
+
+    @Override
+    public Object copy(Object value) {
+        return value.equals(absent) ? value : wrap.apply(content.copy(unwrap.apply(value)));
+    }
+
+    @Override
+    public Object view(Object value) {
+        return value.equals(absent) ? value : wrap.apply(content.view(unwrap.apply(value)));
+    }
+
+    @Override
+    public Object sample(RandomGenerator random, int room) {
+        final Object value = random.nextInt(3) == 0 ? null : content.sample(random, room);
+        return value == null ? absent : wrap.apply(value);
+    }
+}

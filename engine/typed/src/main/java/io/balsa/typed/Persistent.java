@@ -1,0 +1,66 @@
+package io.balsa.typed;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+import com.fasterxml.jackson.databind.JavaType;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
+import org.pcollections.PVector;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+import org.pcollections.TreePVector;
+
+/**
+ * Lists the collections of PCollections that can be stored. The hashed ones are left out: their order follows
+ * {@code hashCode}, which for an enum differs between JVMs.
+ */
+enum Persistent {
+    MAP(TreePMap.class, PSortedMap.class, SortedMap.class),
+    SET(TreePSet.class, PSortedSet.class, SortedSet.class),
+    LIST(TreePVector.class, PVector.class, List.class);
+
+    private final Class<?> tree;
+    private final Class<?> contract;
+    private final Class<?> plain;
+
+    Persistent(Class<?> tree, Class<?> contract, Class<?> plain) {
+        this.tree = tree;
+        this.contract = contract;
+        this.plain = plain;
+    }
+
+    /** Returns the kind of a declared type, or null for any other type. */
+    static @Nullable Persistent of(JavaType type) {
+        for (final Persistent kind : values()) {
+            if (type.hasRawClass(kind.tree) || type.hasRawClass(kind.contract)) {
+                return kind;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the type of {@code java.util} that is stored in place of the declared one. */
+    JavaType plain(JavaType declared) {
+        return this == MAP
+            ? RecordCodec.TYPES.constructParametricType(plain, declared.getKeyType(), declared.getContentType())
+            : RecordCodec.TYPES.constructParametricType(plain, declared.getContentType());
+    }
+
+    /** Returns the refusal of stored keys or elements that a sorted kind would merge. */
+    static IllegalArgumentException collision(String place) {
+        return new IllegalArgumentException(place + " holds two keys or elements that compare as equal, so one would be"
+            + " lost; let compareTo tell them apart, or keep the former collection");
+    }
+
+    /** Converts a value of the {@link #plain} type, in linear time. */
+    Object from(Object value) {
+        return switch (this) {
+            case MAP -> TreePMap.fromSortedMap((SortedMap<?, ?>) value);
+            case SET -> TreePSet.fromSortedSet((SortedSet<?>) value);
+            case LIST -> TreePVector.from((List<?>) value);
+        };
+    }
+}

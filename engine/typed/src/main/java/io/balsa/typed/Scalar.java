@@ -1,0 +1,53 @@
+package io.balsa.typed;
+
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores a value without parts.
+ *
+ * @param absent the zero of a primitive, else null
+ * @param edges  gives the values that {@link #sample} chooses from
+ */
+record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborInput, T> reader,
+                 Supplier<List<T>> edges, @Nullable Object absent)
+    implements Shape {
+    Scalar(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborInput, T> reader, Supplier<List<T>> edges) {
+        this(type, writer, reader, edges, null);
+    }
+
+    Scalar<T> orElse(T missing) {
+        return new Scalar<>(type, writer, reader, edges, missing);
+    }
+
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        writer.accept(out, type.cast(value));
+    }
+
+    @Override
+    public @Nullable Object read(CborInput in) {
+        return absent == null ? Shape.super.read(in) : readPresent(in);
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        return reader.apply(in);
+    }
+
+    @Override
+    public Object copy(Object value) {
+        return value instanceof byte[] bytes ? bytes.clone() : value;
+    }
+
+    @Override
+    public @Nullable Object sample(RandomGenerator random, int room) {
+        final List<T> values = edges.get();
+        return values.isEmpty() ? null : values.get(random.nextInt(values.size()));
+    }
+}

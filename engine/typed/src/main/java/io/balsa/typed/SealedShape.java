@@ -1,0 +1,52 @@
+package io.balsa.typed;
+
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+
+/** Stores a value of a sealed interface as a map from the name of its record or enum to the value. */
+final class SealedShape implements Shape {
+    private final Class<?>[] cases;
+    private final Shape[] shapes;
+    private final StoredNames names;
+
+    /** Leaves the shapes of the cases to {@link #define}, since they may contain this one. */
+    SealedShape(Class<?> type, List<Class<?>> cases) {
+        this.cases = cases.toArray(Class<?>[]::new);
+        shapes = new Shape[cases.size()];
+        names = new StoredNames(type, "record",
+            cases.stream().map(one -> new StoredNames.Member(one.getSimpleName(), List.of(one))).toList());
+    }
+
+    void define(int place, Shape shape) {
+        shapes[place] = shape;
+    }
+
+    @Override
+    public void writePresent(Object value, CborOutput out) {
+        for (int place = 0; place < cases.length; place++) {
+            if (cases[place].isInstance(value)) {
+                out.begin(Cbor.OPEN_MAP);
+                names.write(place, out);
+                shapes[place].writePresent(value, out);
+                out.end();
+                return;
+            }
+        }
+        throw new IllegalArgumentException(value.getClass().getName() + " is not of the declared type");
+    }
+
+    @Override
+    public Object readPresent(CborInput in) {
+        in.begin(Cbor.OPEN_MAP);
+        final Object value = shapes[names.read(in)].readPresent(in);
+        in.end();
+        return value;
+    }
+
+    @Override
+    public @Nullable Object sample(RandomGenerator random, int room) {
+        return shapes[random.nextInt(shapes.length)].sample(random, room);
+    }
+}

@@ -1,0 +1,57 @@
+package io.balsa.typed;
+
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and reads the values of one declared type in the exact form. {@link StorableTypes} makes the shapes once, so a
+ * value costs no look-up of types or annotations. What cannot be written or read throws
+ * {@link IllegalArgumentException}.
+ */
+interface Shape {
+    void writePresent(Object value, CborOutput out);
+
+    Object readPresent(CborInput in);
+
+    /**
+     * Returns a random value, often one at the edge of the type.
+     *
+     * @param room how many further levels of records and collections it may have
+     * @return null when no value was found
+     */
+    @Nullable
+    Object sample(RandomGenerator random, int room);
+
+    default void write(@Nullable Object value, CborOutput out) {
+        if (value == null) {
+            out.put(Cbor.NULL);
+        } else {
+            writePresent(value, out);
+        }
+    }
+
+    default @Nullable Object read(CborInput in) {
+        return in.skip(Cbor.NULL) ? null : readPresent(in);
+    }
+
+    /** Returns the value of a component that the bytes leave out. */
+    default @Nullable Object absent() {
+        return null;
+    }
+
+    /** Returns the value as reading would make it: a new collection or array, with the same elements. */
+    default Object copy(Object value) {
+        return value;
+    }
+
+    /** As {@link #copy}, but an unmodifiable view where the declared type has one. */
+    default Object view(Object value) {
+        return copy(value);
+    }
+
+    /** As {@link #sample}, and sometimes null where the type allows it. */
+    default @Nullable Object sampleOrNull(RandomGenerator random, int room) {
+        return random.nextInt(10) == 0 ? absent() : sample(random, room);
+    }
+}

@@ -1,0 +1,112 @@
+package io.balsa.typed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.reflect.AnnotatedElement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
+/**
+ * Holds the names under which a record's components, an enum's constants or an interface's cases are stored.
+ *
+ * <p>Members that share a name in a program's JSON must still come back apart, so they are written as in
+ * {@code done/ARCHIVED}. Every member is also read by such a name, so programs with and without the clash read what
+ * the others write. The bare name then needs an alias: a choice by position would change with a reordering.
+ */
+final class StoredNames {
+    private final String owner;
+    private final String kind;
+    /** The declared names of the members that have each stored name. */
+    private final Map<String, List<String>> bearers;
+    private final byte[][] names;
+    /** The place that each of the names stands for. Aliases come behind the names that are written. */
+    private final int[] places;
+
+    /**
+     * Names one component, constant or case.
+     *
+     * @param declared its name in the source
+     * @param carriers where its annotations may stand
+     */
+    record Member(String declared, List<? extends AnnotatedElement> carriers) {
+        String stored() {
+            return carriers.stream().map(StoredNames::nameOn).filter(name -> !name.isEmpty()).findFirst()
+                .orElse(declared);
+        }
+
+        String qualified() {
+            return stored() + "/" + declared;
+        }
+
+        Stream<String> aliases() {
+            return carriers.stream().flatMap(carrier -> Stream.ofNullable(carrier.getAnnotation(JsonAlias.class)))
+                .flatMap(alias -> Stream.of(alias.value())).distinct();
+        }
+    }
+
+    /** Thrown for a name that only another version of the program knows. */
+    static final class UnknownName extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        UnknownName(String message) {
+            super(message);
+        }
+    }
+
+    StoredNames(Class<?> type, String kind, List<Member> members) {
+        owner = type.getSimpleName();
+        this.kind = kind;
+        bearers = members.stream()
+            .collect(Collectors.groupingBy(Member::stored, Collectors.mapping(Member::declared, Collectors.toList())));
+        final List<Map.Entry<String, Integer>> all = new ArrayList<>();
+        for (int place = 0; place < members.size(); place++) {
+            final Member member = members.get(place);
+            all.add(Map.entry(bearersOf(member.stored()).size() > 1 ? member.qualified() : member.stored(), place));
+        }
+        for (int place = 0; place < members.size(); place++) {
+            final Member member = members.get(place);
+            for (final String alias : Stream.concat(member.aliases(), Stream.of(member.qualified())).toList()) {
+                all.add(Map.entry(alias, place));
+            }
+        }
+        names = all.stream().map(name -> name.getKey().getBytes(UTF_8)).toArray(byte[][]::new);
+        places = all.stream().mapToInt(Map.Entry::getValue).toArray();
+    }
+
+    private List<String> bearersOf(String name) {
+        return bearers.getOrDefault(name, List.of());
+    }
+
+    private static String nameOn(AnnotatedElement carrier) {
+        if (carrier instanceof Class) {
+            final JsonTypeName named = carrier.getAnnotation(JsonTypeName.class);
+            return named == null ? "" : named.value();
+        }
+        final JsonProperty named = carrier.getAnnotation(JsonProperty.class);
+        return named == null ? "" : named.value();
+    }
+
+    void write(int place, CborOutput out) {
+        out.string(Cbor.TEXT, names[place]);
+    }
+
+    /** Reads a name and returns its place. */
+    int read(CborInput in) {
+        final int found = in.name(names);
+        if (found < 0) {
+            final String name = in.lastName();
+            throw new UnknownName(bearersOf(name).isEmpty()
+                ? owner + " has no " + kind + " " + name + "; run the version of the program that wrote it"
+                : String.join(" and ", bearersOf(name)) + " of " + owner + " share the stored name " + name
+                    + "; add @JsonAlias(\"" + name + "\") to the one that had it first");
+        }
+        return places[found];
+    }
+}

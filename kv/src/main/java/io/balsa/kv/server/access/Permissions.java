@@ -1,0 +1,157 @@
+package io.balsa.kv.server.access;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.List;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.resp.NodeRequest.Clients.Action;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.server.net.Origin;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Right;
+import io.balsa.kv.store.Users;
+
+/**
+ * Keeps who the client of one connection is, and decides which of its requests are taken.
+ *
+ * <p>For reads and writes this only refuses early. They are checked again where they are executed, against the users at
+ * that point of the log, so a node that lags or has just started lets nothing through.
+ */
+public final class Permissions {
+    private static final KvReply.Failure NOT_LOCAL = new KvReply.Failure(KvReply.Code.NOPERM, "administration from "
+        + "another host needs an admin's password or the cluster key; give one, or run it on the host of this node");
+    private static final KvReply.Failure NODES_ONLY = new KvReply.Failure(KvReply.Code.NOPERM,
+        "this request is for nodes of the cluster");
+
+    private final Origin origin;
+    private volatile Caller caller = Caller.ANONYMOUS;
+    /** Whether the client has proved to hold the cluster key; it may act for another caller since. */
+    private volatile boolean provedKey;
+    private boolean direct;
+    /** The words of the request taken last, which name it in a refusal. */
+    private List<byte[]> words = List.of();
+
+    public Permissions(Origin origin) {
+        this.origin = origin;
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public void logIn(Caller authenticated) {
+        caller = authenticated;
+        provedKey = authenticated.holdsKey();
+    }
+
+    /** The next requests are passed on by a node for one of its clients. */
+    public void actAs(Caller client) {
+        caller = client;
+    }
+
+    /** From now on no request of this connection is passed on to the leader. */
+    public void direct() {
+        direct = true;
+    }
+
+    /** Tells whether the client still has to authenticate. For any thread. */
+    public boolean isStranger(Users users) {
+        return !provedKey && !users.knows(caller);
+    }
+
+    /** A request that another node passes on is never local, wherever that node runs. */
+    public boolean isLocal() {
+        return origin.isLocal() && !provedKey;
+    }
+
+    /** Returns the next request, or its refusal in its place. */
+    public Request admit(Users users, Request request, List<byte[]> itsWords) {
+        words = itsWords;
+        final KvReply.Failure refusal = refusal(users, request);
+        return refusal == null ? request : new Request.Immediate(refusal);
+    }
+
+    /** Lets go of the request taken last, which may be large or hold a password. */
+    public void answered() {
+        words = List.of();
+    }
+
+    /** Returns why the request taken last is refused, or null. */
+    public KvReply.Failure refusal(Users users, Request request) {
+        return switch (request) {
+            case Request.Plain plain -> refusal(users, plain.call());
+            case Request.InSession inSession -> provedKey ? null : users.refusal(caller, inSession.command());
+            case Request.OfTransaction.Watch watch -> unless(users, Right.READ);
+            case Request.OfTransaction.Step step -> unlessKnown(users);
+            case Request.Keys keys -> unless(users, Right.READ);
+            case Request.Scan scan -> unless(users, Right.READ);
+            case Request.Immediate answer -> answer.reply() instanceof KvReply.Failure ? null : unlessKnown(users);
+            case Request.Control control -> switch (control) {
+                case QUIT, DIRECT, SHARED -> null;
+                case STATUS, NODES, AGE -> unlessKnown(users);
+            };
+            case Request.OfConnection about -> about instanceof Request.OfConnection.Reset ? null : unlessKnown(users);
+            // Without users a snapshot holds only what every client can read.
+            case Request.OfSnapshots asked -> users.isInitial() ? unlessKnown(users) : unlessAdmin(users);
+            case Request.OfGroup asked ->
+                asked instanceof Request.OfGroup.Members ? unlessKnown(users) : unlessAdmin(users);
+            case NodeRequest.Subscribe asked when !asked.isForEvents() -> unless(users, Right.READ);
+            case NodeRequest.PubSub asked -> unless(users, Right.READ);
+            case NodeRequest.Clients asked when !users.isInitial() || asked.action() != Action.LIST ->
+                unlessAdmin(users);
+            case NodeRequest asked -> unlessKnown(users);
+            case AccessRequest.OfUsers asked -> unlessAdmin(users);
+            case AccessRequest.WhoAmI asked -> unlessKnown(users);
+            case AccessRequest.NewPassword asked -> unlessKnown(users);
+            case AccessRequest.ActAs asked -> provedKey ? null : NODES_ONLY;
+            case AccessRequest.Auth login -> null;
+            case AccessRequest.Hello login -> null;
+            case AccessRequest.Challenge login -> null;
+            case AccessRequest.Proof login -> null;
+        };
+    }
+
+    private KvReply.Failure refusal(Users users, Call call) {
+        return switch (call) {
+            case Call.Update update -> {
+                final Right lacking = users.lacking(caller, update.command());
+                yield lacking == null ? null : unless(users, lacking);
+            }
+            // a stranger must not make this node open connections to the leader
+            case Call.UsersVersion version -> direct ? null : unlessKnown(users);
+            case Call.Look look -> look.isAllowed(users, caller) ? null : unless(users, Right.READ);
+            case Call.OpenSession open -> users.allowsSessions(caller) ? null : unless(users, Right.WRITE);
+            case Call.CloseSession close -> users.allowsSessions(caller) ? null : unless(users, Right.WRITE);
+            case Call.ChangeUsers change -> caller.holdsKey() ? null : NODES_ONLY;
+        };
+    }
+
+    /** A node that passes a request on may know newer users than this one: the execution decides. */
+    private KvReply.Failure unless(Users users, Right right) {
+        return provedKey || users.allows(caller, right) ? null : users.refusal(caller, right, command());
+    }
+
+    private KvReply.Failure unlessKnown(Users users) {
+        return users.knows(caller) ? null : Users.NOAUTH;
+    }
+
+    private KvReply.Failure unlessAdmin(Users users) {
+        if (!users.allows(caller, Right.ADMIN)) {
+            return users.refusal(caller, Right.ADMIN, command());
+        }
+        return caller.holdsKey() || isLocal() || !users.of(caller).nopass() ? null : NOT_LOCAL;
+    }
+
+    private String command() {
+        final String name = new String(words.getFirst(), US_ASCII);
+        return name.equalsIgnoreCase("ACL") ? name + "|" + new String(words.get(1), US_ASCII) : name;
+    }
+}

@@ -1,0 +1,40 @@
+package io.balsa.kv.server.admin;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+import io.balsa.cli.group.Json;
+import io.balsa.cli.group.LeaderDesk;
+import io.balsa.cli.group.LeaderDesk.Verdict;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.route.Router;
+
+/** Answers requests about the group's members and its leader, where the node beside it leads. */
+public final class GroupDesk {
+    private final LeaderDesk desk;
+    private final Router router;
+
+    /** @param patience how long an answer may take; a change that takes longer goes on */
+    public GroupDesk(Replica replica, Router router, Duration patience) {
+        this.desk = new LeaderDesk(replica::status, replica::change, replica::handOver, patience);
+        this.router = router;
+    }
+
+    public KvReply answer(Request.OfGroup request) {
+        final Verdict verdict = switch (request) {
+            case Request.OfGroup.Members members -> desk.list();
+            case Request.OfGroup.Alter alter -> desk.apply(alter.change());
+            case Request.OfGroup.MoveLeader move -> desk.handOver(move.to());
+        };
+        return switch (verdict) {
+            case Verdict.Done done -> new KvReply.Bulk(Json.write(done.members()).getBytes(StandardCharsets.UTF_8));
+            case Verdict.NotLeader elsewhere -> router.notLeader();
+            case Verdict.Refused refused -> KvReply.Failure.error(refused.reason());
+            case Verdict.Pending pending ->
+                new KvReply.Failure(Code.UNKNOWN, "the change is not complete yet; repeat it to keep waiting");
+        };
+    }
+}

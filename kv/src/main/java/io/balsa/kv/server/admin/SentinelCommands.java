@@ -1,0 +1,105 @@
+package io.balsa.kv.server.admin;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.NodeRequest.Sentinel;
+import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.net.Response;
+import io.balsa.kv.server.route.Router;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.RaftStatus;
+
+/**
+ * Answers as a Redis Sentinel would: the leader is the master, and every member is a sentinel. The list of replicas is
+ * empty, because a follower cannot tell which other followers are alive and libraries would read from dead ones.
+ */
+public final class SentinelCommands {
+    /** Covers a usual election, and is shorter than the default timeouts of the libraries. */
+    private static final long ELECTION_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** After an error a library asks its next sentinel; after an empty answer some give up. */
+    private static final KvReply NO_LEADER =
+        new KvReply.Failure(KvReply.Code.UNAVAILABLE, "no leader is known here; ask another node");
+
+    private static final KvReply REMOVED =
+        new KvReply.Failure(KvReply.Code.UNAVAILABLE, "this node was removed from its cluster; ask another node");
+
+    private final Replica replica;
+    private final HostPort self;
+
+    public SentinelCommands(Replica replica, HostPort self) {
+        this.replica = replica;
+        this.self = self;
+    }
+
+    /** Returns where clients reach the leader, which may be the node at {@code self}. */
+    public static Optional<HostPort> leader(Leadership known, HostPort self) {
+        return known.leads() ? Optional.of(self) : Router.clientAddress(known);
+    }
+
+    /** Names a member with 40 hexadecimal digits. */
+    public static String runId(RaftStatus status, int nodeId) {
+        return String.format(Locale.ROOT, "%016x%024x", status.clusterId(), nodeId);
+    }
+
+    /** May wait for an election. */
+    public KvReply answer(Sentinel request) {
+        if (request != Sentinel.MYID && replica.status().removed()) {
+            return REMOVED;
+        }
+        return switch (request) {
+            case MASTER_ADDRESS -> leader(awaitLeader(), self)
+                .map(at -> Response.texts(List.of(at.host(), Integer.toString(at.port())))).orElse(NO_LEADER);
+            case MASTER -> master(awaitLeader()).orElse(NO_LEADER);
+            case MASTERS -> new KvReply.Many(KvReply.Shape.ARRAY, master(awaitLeader()).stream().toList());
+            case REPLICAS -> KvReply.Many.array();
+            case SENTINELS -> sentinels(replica.status());
+            case MYID -> Response.text(runId(replica.status(), replica.leadership().nodeId()));
+        };
+    }
+
+    private Leadership awaitLeader() {
+        final long startNs = System.nanoTime();
+        while (leader(replica.leadership(), self).isEmpty() && System.nanoTime() - startNs < ELECTION_NS) {
+            LockSupport.parkNanos(POLL_NS);
+        }
+        return replica.leadership();
+    }
+
+    private Optional<KvReply> master(Leadership known) {
+        final RaftStatus status = replica.status();
+        return leader(known, self).map(address -> Response.map(
+            "name", Sentinel.MASTER_NAME,
+            "ip", address.host(),
+            "port", address.port(),
+            "runid", runId(status, known.leaderId()),
+            "flags", "master",
+            "role-reported", "master",
+            "config-epoch", known.term(),
+            "num-slaves", 0,
+            "num-other-sentinels", others(status).count(),
+            "quorum", ReplicationWait.majority(status)));
+    }
+
+    private static Stream<RaftStatus.Peer> others(RaftStatus status) {
+        return status.peers().stream().filter(peer -> !peer.advertised().isEmpty());
+    }
+
+    private static KvReply sentinels(RaftStatus status) {
+        return new KvReply.Many(KvReply.Shape.ARRAY, others(status).map(peer -> sentinel(status, peer)).toList());
+    }
+
+    private static KvReply sentinel(RaftStatus status, RaftStatus.Peer peer) {
+        final HostPort address = HostPort.parse(peer.advertised());
+        final String id = runId(status, peer.nodeId());
+        return Response.map("name", id, "ip", address.host(), "port", address.port(), "runid", id,
+            "flags", peer.connected() ? "sentinel" : "s_down,sentinel,disconnected");
+    }
+}

@@ -1,0 +1,103 @@
+package io.balsa.kv.server.connection;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.StreamRead;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.StreamValue;
+import io.balsa.kv.data.ValueType;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.server.route.KeyWaiters;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Item;
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Serves XREAD with BLOCK in the way of {@link BlockingPop}. Each attempt is an ordinary read without BLOCK, so only
+ * the client's node waits. A reader takes nothing away, so all that wait for a stream have their turn at once.
+ */
+final class BlockingRead {
+    private final Shared shared;
+    private final Attempts attempts;
+    private StreamRead read;
+
+    BlockingRead(Shared shared, Attempts attempts, Command command) {
+        this.shared = shared;
+        this.attempts = attempts;
+        this.read = parsed(command);
+    }
+
+    static boolean waits(Call call) {
+        try {
+            return call instanceof Call.Point(Command command) && command.op() == OpCode.CALL
+                && command.name().equals(StreamRead.NAME) && parsed(command).blockMillis() != StreamRead.NO_WAIT;
+        } catch (CommandException wrongOptions) {
+            return false; // the command itself answers with the error
+        }
+    }
+
+    private static StreamRead parsed(Command command) {
+        return StreamRead.of(command.arguments().subList(1, command.arguments().size()));
+    }
+
+    /** Returns the reply; throws when the client leaves between attempts. */
+    KvReply await(BooleanSupplier clientHasLeft) throws IOException {
+        final KvReply reply = attempt(read);
+        if (!Attempts.isNull(reply)) {
+            return reply;
+        }
+        if (!read.keysAtAnEnd().isEmpty()) {
+            final KvReply ends = pinEnds();
+            if (ends instanceof KvReply.Failure) {
+                return ends;
+            }
+            attempts.forgetRevision(); // a key with an id of its own may have got an entry since the first attempt
+        }
+        try (KeyWaiters.Place place = shared.router().waiters().join(read.keys(), ValueType.STREAM)) {
+            return attempts.repeat(call(read), place, read.blockMillis(), this::hasNews, clientHasLeft);
+        }
+    }
+
+    /** Pins all ends at once, or one by one where the last entries are too much for a reply. Returns the last reply. */
+    private KvReply pinEnds() throws IOException {
+        KvReply reply = pin(read.keysAtAnEnd());
+        if (reply instanceof KvReply.Failure why && why.code() == KvReply.Code.ERR) {
+            for (final byte[] key : read.keysAtAnEnd()) {
+                reply = pin(List.of(key));
+                if (reply instanceof KvReply.Failure) {
+                    break;
+                }
+            }
+        }
+        return reply;
+    }
+
+    private KvReply pin(List<byte[]> keys) throws IOException {
+        final KvReply reply = attempt(StreamRead.ofLastEntries(keys));
+        if (reply instanceof KvReply.Many lastEntries) {
+            read = read.pinned(keys, lastEntries);
+        }
+        return reply;
+    }
+
+    private boolean hasNews() {
+        for (int i = 0; i < read.keys().size(); i++) {
+            final Item item = attempts.changed(read.keys().get(i));
+            if (item != null && item.value() instanceof StreamValue stream && stream.topId().isAbove(read.after(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private KvReply attempt(StreamRead once) throws IOException {
+        return attempts.make(call(once));
+    }
+
+    private static Call call(StreamRead once) {
+        return new Call.Point(Command.call(once.attempt()));
+    }
+}

@@ -1,0 +1,116 @@
+package io.balsa.kv.server.connection;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.resp.Request.Control;
+import io.balsa.kv.server.StatusText;
+import io.balsa.kv.server.access.Permissions;
+import io.balsa.kv.server.admin.GroupDesk;
+import io.balsa.kv.server.admin.SnapshotDesk;
+import io.balsa.kv.server.net.Response;
+import io.balsa.kv.server.route.LocalRoute;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+
+/** Answers those requests of one connection that may have to wait: about the node, its snapshots and its group. */
+final class BlockingRequests implements AutoCloseable {
+    private final Shared shared;
+    private final SnapshotDesk snapshots;
+    private final Permissions permissions;
+    private final LoginCommands logins;
+    private final NodeCommands node;
+
+    BlockingRequests(Shared shared, Permissions permissions, LoginCommands logins, NodeCommands node) {
+        this.node = node;
+        this.shared = shared;
+        this.permissions = permissions;
+        this.logins = logins;
+        this.snapshots = new SnapshotDesk(shared.replica(), shared.snapshots(), shared.requestDeadlineNs());
+    }
+
+    Response answer(Request request) {
+        if (request instanceof AccessRequest access) {
+            return logins.answer(access);
+        }
+        if (!permissions.caller().holdsKey() && !knowsUsersFor(request)) {
+            return Response.of(LocalRoute.UNCONFIRMED);
+        }
+        final KvReply refusal = permissions.refusal(shared.machine().users(), request);
+        if (refusal == null && request instanceof NodeRequest asked) {
+            return node.answer(asked);
+        }
+        return Response.of(refusal != null ? refusal : execute(request));
+    }
+
+    /**
+     * Brings the users as far up to date as a request needs them. A node that does not know them yet shows no data,
+     * and shows its status to its own host. Without a cluster key it guards only data and members.
+     */
+    private boolean knowsUsersFor(Request request) {
+        final boolean hasKey = shared.access().protection().key().isPresent();
+        final boolean confirmed = shared.router().usersAreConfirmed();
+        final boolean suffice = switch (request) {
+            case Request.OfSnapshots.Fetch fetch -> confirmed && (!hasKey || fetch.offset() > 0);
+            case Request.OfSnapshots taking -> !hasKey;
+            case Request.OfGroup asked when !(asked instanceof Request.OfGroup.Members) -> confirmed && !hasKey;
+            case NodeRequest.Clients asked -> !hasKey;
+            // the leader checks the client, and each message is checked against the users at its index
+            case NodeRequest.Subscribe asked when !asked.isForEvents() -> true;
+            default -> confirmed || !hasKey || permissions.isLocal();
+        };
+        return suffice || (shared.access().users().refresh() && areNewEnoughFor(request));
+    }
+
+    /** Covers the requests whose effect reaches beyond the state that this node has applied. */
+    private boolean areNewEnoughFor(Request request) {
+        return switch (request) {
+            // a snapshot from the leader is on disk before its users are restored
+            case Request.OfSnapshots.Fetch fetch -> fetch.index() <= shared.replica().status().appliedIndex();
+            // a new leader can change the members while it still applies its log
+            case Request.OfGroup asked -> !shared.replica().leadership().leads()
+                || shared.access().users().catchUp(System.nanoTime() + shared.requestDeadlineNs());
+            default -> true;
+        };
+    }
+
+    private KvReply execute(Request request) {
+        return switch (request) {
+            case Request.OfSnapshots asked -> snapshots.answer(asked);
+            case Request.OfGroup asked -> new GroupDesk(shared.replica(), shared.router(),
+                Duration.ofNanos(shared.requestDeadlineNs())).answer(asked);
+            case Control control when control == Control.STATUS ->
+                Response.text(StatusText.json(shared.replica(), shared.machine(), shared.router().gate().limit(),
+                    shared.node().paths().hindrances(shared.replica().leadership().nodeId(), Instant.now())));
+            case Control control when control == Control.NODES -> otherMembers();
+            default -> throw new IllegalStateException(request + " is answered at once");
+        };
+    }
+
+    /** Lists where clients reach the other members. Before level 2 the members are fixed, and the list is empty. */
+    private KvReply otherMembers() {
+        final RaftStatus status = shared.replica().status();
+        final Membership members = status.members().membership();
+        final List<byte[]> addresses = new ArrayList<>();
+        for (final RaftStatus.Peer peer : status.peers()) {
+            if (members.level() >= Levels.MEMBERS && members.find(peer.nodeId()).isPresent()
+                && !peer.advertised().isEmpty()) {
+                addresses.add(peer.advertised().getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return new KvReply.Values(addresses);
+    }
+
+    @Override
+    public void close() {
+        snapshots.close();
+    }
+}

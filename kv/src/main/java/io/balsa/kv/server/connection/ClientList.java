@@ -1,0 +1,100 @@
+package io.balsa.kv.server.connection;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.server.net.Response;
+import io.balsa.kv.server.route.ReplyRoom;
+import io.balsa.kv.store.User;
+
+/** Answers {@code CLIENT INFO}, {@code LIST} and {@code KILL} for the connections of this node. */
+final class ClientList {
+    /** Older redis-py requires these fields, which describe buffers that only Redis has. */
+    private static final String BUFFERS = " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 tot-mem=0\n";
+
+    private final Shared shared;
+    private final Client caller;
+
+    ClientList(Shared shared, Client caller) {
+        this.shared = shared;
+        this.caller = caller;
+    }
+
+    KvReply info() {
+        return Response.text(line(caller).stripTrailing() + BUFFERS);
+    }
+
+    KvReply answer(NodeRequest.Clients request, ReplyRoom room) {
+        final List<Client> chosen = shared.node().open().all().stream()
+            .filter(client -> (request.includesCaller() || client != caller) && matches(client, request.filter()))
+            .sorted(Comparator.comparingLong(Client::id)).toList();
+        return switch (request.action()) {
+            case LIST -> room.reply(memory -> lines(chosen, memory));
+            case KILL -> new KvReply.Int(kill(chosen));
+            case KILL_ONE -> kill(chosen) == 0 ? KvReply.Failure.error("No such client") : KvReply.Ok.OK;
+        };
+    }
+
+    private KvReply lines(List<Client> clients, LongPredicate memory) {
+        final List<String> lines = new ArrayList<>(clients.size());
+        for (final Client client : clients) {
+            lines.add(line(client));
+            if (!memory.test(2L * lines.getLast().length())) { // joining and encoding copy it
+                return ReplyRoom.NO_ROOM;
+            }
+        }
+        return Response.text(String.join("", lines));
+    }
+
+    private boolean matches(Client client, Map<String, Set<String>> filter) {
+        final Map<String, Object> fields = fields(client);
+        return filter.keySet().stream().allMatch(name -> filter.get(name).contains(fields.get(name).toString()));
+    }
+
+    private int kill(List<Client> clients) {
+        for (final Client client : clients) {
+            if (client == caller) {
+                caller.endAfterReply();
+            } else {
+                shared.node().open().evict(client);
+            }
+        }
+        return clients.size();
+    }
+
+    private String line(Client client) {
+        return fields(client).entrySet().stream().map(field -> field.getKey() + "=" + field.getValue())
+            .collect(Collectors.joining(" ", "", "\n"));
+    }
+
+    private Map<String, Object> fields(Client client) {
+        final long nowNs = System.nanoTime();
+        final User user = shared.machine().users().of(client.permissions().caller());
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", client.id());
+        fields.put("addr", client.socket().remoteAddress());
+        fields.put("laddr", client.socket().localAddress());
+        fields.put("name", ClientProfile.shown(client.profile().name));
+        fields.put("age", TimeUnit.NANOSECONDS.toSeconds(client.ageNs(nowNs)));
+        fields.put("idle", TimeUnit.NANOSECONDS.toSeconds(client.idleNs(nowNs)));
+        fields.put("flags", client.subscriber().isSubscribed() ? "P" : "N");
+        fields.put("db", 0);
+        fields.put("sub", client.subscriber().count(false));
+        fields.put("psub", client.subscriber().count(true));
+        fields.put("omem", client.subscriber().backlogBytes());
+        fields.put("user", user == null ? "" : user.name());
+        fields.put("resp", client.profile().protocol);
+        fields.put("lib-name", client.profile().library);
+        fields.put("lib-ver", client.profile().libraryVersion);
+        return fields;
+    }
+}

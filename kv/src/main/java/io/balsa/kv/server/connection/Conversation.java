@@ -1,0 +1,123 @@
+package io.balsa.kv.server.connection;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Optional;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.resp.ReadingWords;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.resp.Request.OfConnection.Replies;
+import io.balsa.kv.server.net.Response;
+import io.balsa.kv.server.route.ConnectionReads;
+import io.balsa.raft.Reading;
+
+/**
+ * Keeps what a client has said about its connection, since that decides what its next requests mean. Another
+ * database, which does not exist here, is refused with all that belongs to it: a client that sends its
+ * requests at once cannot take back the rest when it reads that the first was refused.
+ */
+final class Conversation {
+    /** A longer name is cut: it stays on the heap as long as the connection, outside every budget. */
+    private static final int NAME_BYTES = 4 << 10;
+    private static final KvReply ELSEWHERE = KvReply.Failure.error("there is one database, 0, and this connection has "
+        + "selected another one; not executed. SELECT 0 first");
+
+    private final long id;
+    private final ConnectionReads reads = new ConnectionReads();
+    private final ClientProfile profile = new ClientProfile();
+    private boolean elsewhere;
+    private boolean silent;
+    private boolean skipsNext;
+    private boolean skipsThis;
+
+    /** @param id no other connection of the node has it */
+    Conversation(long id) {
+        this.id = id;
+    }
+
+    long id() {
+        return id;
+    }
+
+    ConnectionReads reads() {
+        return reads;
+    }
+
+    ClientProfile profile() {
+        return profile;
+    }
+
+    void rename(byte[] newName) {
+        profile.name = new String(newName, 0, Math.min(newName.length, NAME_BYTES), US_ASCII);
+    }
+
+    /** Takes the next request. Returns its answer, or nothing where it is to be executed. */
+    Optional<KvReply> take(Request request) {
+        skipsThis = skipsNext;
+        skipsNext = false;
+        return Optional.ofNullable(switch (request) {
+            case Request.OfConnection about -> take(about);
+            case Request.Plain plain -> elsewhere ? ELSEWHERE : null;
+            case Request.InSession inSession -> elsewhere ? ELSEWHERE : null;
+            case Request.Keys keys -> elsewhere ? ELSEWHERE : null;
+            case Request.Scan scan -> elsewhere ? ELSEWHERE : null;
+            case Request.OfTransaction ofTransaction -> null;
+            case Request.Immediate immediate -> null;
+            case Request.OfSnapshots ofSnapshots -> null;
+            case Request.OfGroup ofGroup -> null;
+            case AccessRequest access -> null;
+            case NodeRequest ofNode -> null;
+            case Request.Control control -> null;
+        });
+    }
+
+    /** Whether the client reads an answer to the request that was taken last. */
+    boolean isAnswered() {
+        return !silent && !skipsThis;
+    }
+
+    private KvReply take(Request.OfConnection about) {
+        return switch (about) {
+            case Request.OfConnection.Id asked -> new KvReply.Int(id);
+            case Request.OfConnection.Name asked ->
+                profile.name.isEmpty() ? KvReply.Bulk.ABSENT : Response.text(profile.name);
+            case Request.OfConnection.Library library -> {
+                profile.note(library);
+                yield KvReply.Ok.OK;
+            }
+            case Request.OfConnection.Rename rename -> {
+                rename(rename.name());
+                yield KvReply.Ok.OK;
+            }
+            case Request.OfConnection.Select select -> {
+                elsewhere = !select.exists();
+                yield select.exists() ? KvReply.Ok.OK : KvReply.Failure.error("DB index is out of range");
+            }
+            case Request.OfConnection.Reads asked -> new KvReply.Bulk(ReadingWords.argument(reads.chosen()));
+            case Request.OfConnection.SwitchReads to -> {
+                reads.choose(to.reading());
+                yield KvReply.Ok.OK;
+            }
+            case Replies replies -> {
+                skipsThis = replies == Replies.SKIP;
+                skipsNext = skipsThis && !silent;
+                silent = replies == Replies.OFF || (silent && skipsThis);
+                yield KvReply.Ok.OK;
+            }
+            case Request.OfConnection.Reset reset -> reset();
+        };
+    }
+
+    private KvReply reset() {
+        profile.name = "";
+        profile.protocol = 2;
+        reads.choose(Reading.LEADER);
+        elsewhere = false;
+        silent = false;
+        skipsThis = false;
+        return new KvReply.Text("RESET");
+    }
+}

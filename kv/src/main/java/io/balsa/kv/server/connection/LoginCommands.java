@@ -1,0 +1,124 @@
+package io.balsa.kv.server.connection;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.KeyProof;
+import io.balsa.kv.server.access.AclCommands;
+import io.balsa.kv.server.access.NodeAccess;
+import io.balsa.kv.server.access.Permissions;
+import io.balsa.kv.server.net.ClientSocket;
+import io.balsa.kv.server.net.Response;
+import io.balsa.kv.server.route.LocalRoute;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.User;
+import io.balsa.kv.store.Users;
+
+/** Answers the requests by which the client of one connection authenticates. For a thread that may wait. */
+final class LoginCommands {
+    private static final int CHALLENGE_DIGITS = 64;
+    private static final KvReply WRONG_PASSWORD = new KvReply.Failure(KvReply.Code.WRONGPASS,
+        "invalid username-password pair or user is disabled.");
+
+    private final Shared shared;
+    private final NodeAccess node;
+    private final Permissions permissions;
+    private final Conversation conversation;
+    private final ClientSocket socket;
+    /** Given out and not answered yet; or null. */
+    private byte[] challenge;
+
+    LoginCommands(Shared shared, Permissions permissions, Conversation conversation, ClientSocket socket) {
+        this.shared = shared;
+        this.node = shared.access();
+        this.permissions = permissions;
+        this.conversation = conversation;
+        this.socket = socket;
+    }
+
+    Response answer(AccessRequest request) {
+        try {
+            return switch (request) {
+                case AccessRequest.Auth auth -> Response.of(authenticate(auth));
+                case AccessRequest.Hello hello -> Response.of(hello(hello));
+                case AccessRequest.Challenge asked -> Response.of(challenge());
+                case AccessRequest.Proof proof -> Response.of(verify(proof.proof().getBytes(ISO_8859_1)));
+                case AccessRequest.WhoAmI asked -> {
+                    final User user = shared.machine().users().of(permissions.caller());
+                    yield Response.of(user == null ? Users.NOAUTH : Response.text(user.name()));
+                }
+                case AccessRequest.NewPassword asked ->
+                    Response.of(Response.text(randomDigits(Math.ceilDiv(asked.bits(), 4))));
+                case AccessRequest.OfUsers asked -> new AclCommands(shared.router().levels(), shared.machine(), node,
+                    shared.requestDeadlineNs(), permissions).answer(asked);
+                case AccessRequest.ActAs asked -> throw new IllegalStateException(asked + " is answered at once");
+            };
+        } catch (TimeoutException e) {
+            return Response.of(new KvReply.Failure(KvReply.Code.OVERLOADED,
+                "too many passwords wait to be checked; not executed, try again later"));
+        }
+    }
+
+    /** A failure leaves the connection as it was, as in Redis. */
+    private KvReply authenticate(AccessRequest.Auth auth) throws TimeoutException {
+        if (!node.users().refresh()) {
+            return LocalRoute.UNCONFIRMED;
+        }
+        final Users users = shared.machine().users();
+        if (auth.user().isEmpty() && users.knows(Caller.ANONYMOUS)) {
+            return KvReply.Failure.error("AUTH <password> called without any password configured for the default "
+                + "user. Are you sure your configuration is correct?");
+        }
+        final Optional<Caller> caller = node.passwords().check(users, auth.user().orElse(User.DEFAULT_NAME),
+            auth.password(), permissions.origin(), System.nanoTime() + shared.requestDeadlineNs());
+        caller.ifPresent(permissions::logIn);
+        return caller.isPresent() ? KvReply.Ok.OK : WRONG_PASSWORD;
+    }
+
+    private KvReply hello(AccessRequest.Hello hello) throws TimeoutException {
+        if (hello.auth().isPresent() && authenticate(hello.auth().get()) instanceof KvReply.Failure failure) {
+            return failure;
+        }
+        if (permissions.isStranger(shared.machine().users())) {
+            return new KvReply.Failure(KvReply.Code.NOAUTH, "HELLO must be called with the client already "
+                + "authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate "
+                + "the client and select the RESP protocol version at the same time");
+        }
+        hello.rename().ifPresent(rename -> conversation.rename(rename.name()));
+        hello.protocol().ifPresent(version -> conversation.profile().protocol = version);
+        return Response.map("server", "balsa", "version", NodeInfo.REDIS_VERSION,
+            "proto", new KvReply.Int(conversation.profile().protocol), "id", new KvReply.Int(conversation.id()),
+            "mode", "standalone", "role", "master", "modules", KvReply.Many.array());
+    }
+
+    private KvReply challenge() {
+        if (node.protection().key().isEmpty()) {
+            return KvReply.Failure.error("this node has no cluster key");
+        }
+        challenge = randomDigits(CHALLENGE_DIGITS).getBytes(ISO_8859_1);
+        return new KvReply.Bulk(challenge);
+    }
+
+    /** A key cannot be guessed, so a failure needs no pause. */
+    private KvReply verify(byte[] proof) {
+        final byte[] asked = challenge;
+        challenge = null;
+        if (asked == null
+            || !KeyProof.isValid(proof, node.protection().key().orElseThrow(), asked, socket.serverKey())) {
+            return new KvReply.Failure(KvReply.Code.WRONGPASS, "the cluster key is not that of this node");
+        }
+        permissions.logIn(Caller.KEY_HOLDER);
+        return KvReply.Ok.OK;
+    }
+
+    private String randomDigits(int count) {
+        final byte[] bytes = new byte[Math.ceilDiv(count, 2)];
+        node.random().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes).substring(0, count);
+    }
+}

@@ -1,0 +1,66 @@
+package io.balsa.kv.server.connection;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.server.admin.ReplicationWait;
+import io.balsa.kv.server.admin.SentinelCommands;
+import io.balsa.kv.server.net.Response;
+import io.balsa.kv.server.pubsub.Subscriber;
+import io.balsa.kv.server.route.ReplyRoom;
+import io.balsa.kv.server.route.Slot;
+
+/** Answers the {@link NodeRequest}s of one connection. For a thread that may wait. */
+public final class NodeCommands {
+    private final Shared shared;
+    private final Client client;
+    private final ReplyRoom room;
+
+    NodeCommands(Shared shared, Client client, ReplyRoom room) {
+        this.room = room;
+        this.shared = shared;
+        this.client = client;
+    }
+
+    /** Answers the INFO or PUBSUB of a script, which has no connection. */
+    public static KvReply answerScript(Shared shared, NodeRequest request) {
+        return switch (request) {
+            case NodeRequest.Info info -> new NodeInfo(shared).info(info.sections());
+            case NodeRequest.PubSub asked -> shared.node().channels().answer(asked, bytes -> true); // one at a time
+            default -> throw new IllegalArgumentException(request + " needs a connection");
+        };
+    }
+
+    Response answer(NodeRequest request) {
+        return switch (request) {
+            case NodeRequest.Info info -> Response.of(new NodeInfo(shared).info(info.sections()));
+            case NodeRequest.Role role -> Response.of(new NodeInfo(shared).role());
+            case NodeRequest.Config config -> Response.of(new NodeInfo(shared).config(config.patterns()));
+            case NodeRequest.Wait wait -> Response.of(
+                new ReplicationWait(shared.replica(), shared.node().statusLinks(), client.socket()).answer(wait));
+            case NodeRequest.ClientInfo info -> Response.of(new ClientList(shared, client).info());
+            case NodeRequest.Clients clients -> Response.of(new ClientList(shared, client).answer(clients, room));
+            case NodeRequest.Sentinel asked ->
+                Response.of(new SentinelCommands(shared.replica(), shared.node().address()).answer(asked));
+            case NodeRequest.Subscribe subscribe -> subscribe(subscribe);
+            case NodeRequest.Unsubscribe unsubscribe -> writer -> client.subscriber().unsubscribe(unsubscribe, writer);
+            case NodeRequest.PubSub asked ->
+                Response.of(room.reply(memory -> shared.node().channels().answer(asked, memory)));
+        };
+    }
+
+    /** Asks the leader where the log ends, since this node may have old messages yet to apply. */
+    private Response subscribe(NodeRequest.Subscribe request) {
+        final KvReply end = request.isForEvents() ? new KvReply.Int(Subscriber.EVENTS_ONLY)
+            : shared.access().users().ask(Slot.of(new Call.ReadIndex()), client.permissions().caller(),
+                System.nanoTime() + shared.requestDeadlineNs());
+        if (end instanceof KvReply.Int index) {
+            return writer -> {
+                client.subscriber().subscribe(request, index.value(), writer);
+                shared.node().leaderWatch().start();
+            };
+        }
+        client.endAfterReply(); // libraries renew their subscriptions after a lost connection, but not after an error
+        return Response.of(end);
+    }
+}

@@ -1,0 +1,217 @@
+package io.balsa.kv.server.connection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.Memory;
+import io.balsa.kv.resp.ReadBudget;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.resp.Request.OfTransaction.Step;
+import io.balsa.kv.resp.StoreWords;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.KeyRevision;
+import io.balsa.kv.store.Needs;
+import io.balsa.kv.store.Transaction;
+
+/**
+ * Keeps the watched keys and the queued commands of one connection, and makes one command of them at EXEC. Until then
+ * the group knows nothing of it, so a transaction survives a change of the leader. Not for several threads.
+ */
+final class OpenTransaction {
+    private static final KvReply QUEUED = new KvReply.Text("QUEUED");
+    private static final KvReply ABORTED =
+        new KvReply.Failure(KvReply.Code.EXECABORT, "Transaction discarded because of previous errors.");
+    /** What a word takes on the heap beside its bytes. */
+    private static final int WORD_BYTES = 48;
+
+    /**
+     * Says what is to be done for a request.
+     *
+     * @param shown makes the client's reply of the reply to {@code request}; null where they are the same
+     */
+    record Taken(Request request, UnaryOperator<KvReply> shown) {
+        static Taken answered(KvReply reply) {
+            return new Taken(new Request.Immediate(reply), null);
+        }
+    }
+
+    private final Memory budget;
+    private List<KeyRevision> watched = new ArrayList<>();
+    private List<List<byte[]>> commands = new ArrayList<>();
+    /** By position in the reply to EXEC: the answers that need no store, as that to PING. */
+    private SortedMap<Integer, KvReply> known = new TreeMap<>();
+    private boolean isOpen;
+    private boolean hasFailed;
+    private boolean hasLostWatch;
+    private long bytes;
+    private long wordCount;
+    private int reserved;
+    /** Of transactions that have ended and whose batch is still under way. */
+    private int reservedByEnded;
+
+    OpenTransaction(Memory budget) {
+        this.budget = budget;
+    }
+
+    /** Takes the next request of the connection. */
+    Taken take(Request request, List<byte[]> words) {
+        if (request instanceof Request.OfConnection.Reset) {
+            end();
+        }
+        return isOpen ? takeInside(request, words) : takeOutside(request, words);
+    }
+
+    private Taken takeOutside(Request request, List<byte[]> words) {
+        return switch (request) {
+            case Step.MULTI -> {
+                isOpen = true;
+                yield Taken.answered(KvReply.Ok.OK);
+            }
+            case Step.UNWATCH -> end();
+            case Step step -> Taken.answered(KvReply.Failure.error(step + " without MULTI"));
+            case Request.OfTransaction.Watch watch ->
+                new Taken(new Request.Plain(new Call.Revision()), reply -> watch(watch.keys(), reply));
+            case Request.Immediate(KvReply.Failure why) when why.code() != KvReply.Code.ERR && !words.isEmpty() -> {
+                hasLostWatch |= CommandTable.name(words.getFirst()).equals("WATCH");
+                yield new Taken(request, null);
+            }
+            default -> new Taken(request, null);
+        };
+    }
+
+    /** A client that sends all at once cannot hold back EXEC when it reads that WATCH has failed. */
+    private KvReply watch(List<byte[]> keys, KvReply revision) {
+        final KvReply refusal = revision instanceof KvReply.Int ? makeRoom(keys) : revision;
+        if (refusal != null) {
+            hasLostWatch = true;
+            return refusal;
+        }
+        keys.forEach(key -> watched.add(new KeyRevision(key, ((KvReply.Int) revision).value())));
+        return KvReply.Ok.OK;
+    }
+
+    private Taken takeInside(Request request, List<byte[]> words) {
+        return switch (request) {
+            case Step.EXEC -> execute();
+            case Step.DISCARD -> end();
+            case Step.MULTI -> Taken.answered(KvReply.Failure.error("MULTI calls can not be nested"));
+            case Step.UNWATCH -> queue(words, KvReply.Ok.OK);
+            case Request.OfTransaction.Watch watch ->
+                Taken.answered(KvReply.Failure.error("WATCH inside MULTI is not allowed"));
+            case Request.Control.QUIT -> new Taken(request, null);
+            case Request.Immediate(KvReply.Failure failure) when !StoreWords.isOfExecution(failure, words) ->
+                fail(failure);
+            case Request.Immediate(KvReply reply) -> queue(words, reply);
+            default -> Needs.isKnown(CommandTable.name(words.getFirst())) ? queue(words, null)
+                : fail(KvReply.Failure.error("Command not allowed inside a transaction"));
+        };
+    }
+
+    private Taken queue(List<byte[]> words, KvReply reply) {
+        if (hasFailed) {
+            return Taken.answered(QUEUED);
+        }
+        final KvReply refusal = makeRoom(words);
+        if (refusal != null) {
+            return fail(refusal);
+        }
+        if (reply == null) {
+            commands.add(words);
+        } else {
+            known.put(commands.size() + known.size(), reply);
+        }
+        return Taken.answered(QUEUED);
+    }
+
+    /** Returns why the words cannot be kept, or null. */
+    private KvReply makeRoom(List<byte[]> words) {
+        bytes += words.stream().mapToLong(word -> word.length).sum();
+        wordCount += words.size();
+        if (bytes > Limits.COMMAND_BYTES || wordCount > Limits.ARGUMENTS) {
+            return new KvReply.Failure(KvReply.Code.TOOLARGE, tooLong());
+        }
+        final int needed = (int) (bytes + wordCount * WORD_BYTES);
+        if (needed > ReadBudget.SMALL_BYTES) {
+            if (!budget.reserve(needed - reserved)) {
+                return new KvReply.Failure(KvReply.Code.OVERLOADED,
+                    "too many large commands are under way at this node; not executed");
+            }
+            reserved = needed;
+        }
+        return null;
+    }
+
+    private static String tooLong() {
+        return "the transaction exceeds " + Limits.COMMAND_BYTES + " bytes or " + Limits.ARGUMENTS + " words; split it";
+    }
+
+    private Taken fail(KvReply why) {
+        hasFailed = true;
+        return Taken.answered(why);
+    }
+
+    private Taken execute() {
+        try {
+            if (hasFailed || hasLostWatch) {
+                return Taken.answered(hasFailed ? ABORTED : KvReply.Many.ABSENT); // WATCH loops retry on null
+            }
+            final Command command = new Transaction(watched, commands).command();
+            final SortedMap<Integer, KvReply> ofNode = known;
+            return !command.fits() ? Taken.answered(aborted(tooLong()))
+                : new Taken(new Request.Plain(new Call.Update(command)), reply -> merged(reply, ofNode));
+        } catch (CommandException e) {
+            return Taken.answered(aborted(e.getMessage()));
+        } finally {
+            end();
+        }
+    }
+
+    private static KvReply aborted(String why) {
+        return new KvReply.Failure(KvReply.Code.EXECABORT, "Transaction discarded because of: " + why);
+    }
+
+    private static KvReply merged(KvReply ofStore, SortedMap<Integer, KvReply> ofNode) {
+        if (ofStore instanceof KvReply.Failure failure && failure.code() == KvReply.Code.ERR) {
+            return aborted(failure.message());
+        }
+        if (ofNode.isEmpty() || !(ofStore instanceof KvReply.Many many) || many.shape() != KvReply.Shape.ARRAY) {
+            return ofStore;
+        }
+        final List<KvReply> replies = new ArrayList<>(many.items());
+        ofNode.forEach(replies::add);
+        return new KvReply.Many(KvReply.Shape.ARRAY, replies);
+    }
+
+    private Taken end() {
+        watched = new ArrayList<>();
+        commands = new ArrayList<>();
+        known = new TreeMap<>();
+        isOpen = false;
+        hasFailed = false;
+        hasLostWatch = false;
+        bytes = 0;
+        wordCount = 0;
+        reservedByEnded += reserved;
+        reserved = 0;
+        return Taken.answered(KvReply.Ok.OK);
+    }
+
+    /** Gives back the memory of the transactions in a batch that is answered. */
+    void answered() {
+        budget.release(reservedByEnded);
+        reservedByEnded = 0;
+    }
+
+    void close() {
+        end();
+        answered();
+    }
+}

@@ -1,0 +1,262 @@
+package io.balsa.kv.server.net;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+import io.balsa.kv.resp.Memory;
+
+/**
+ * Shares memory among the connections of a node. When it runs out, the client that has been stalled longest gives way:
+ * its connection is closed, and its share is free at once. At the ceiling, which only replies that came unasked can
+ * pass, the client that holds most does. For any thread.
+ */
+public final class ClientBudget {
+    /** A client that has neither sent nor read for so long is stalled. */
+    public static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Far above the budget, a client gives way after this time already. */
+    static final long HURRIED_STALL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** Stands for the client of an account. */
+    public interface Holder {
+        /** Returns how long the node has waited for the client; negative while the node is the one to act. */
+        long stalledNs(long nowNs);
+
+        /** Closes the connection. Does not wait. */
+        void giveWay();
+
+        /** Returns the address of the client. */
+        String name();
+    }
+
+    private final long total;
+    private final long ceiling;
+    private final long patienceNs;
+    private final LongSupplier clockNs;
+    private final Set<Account> holding = new HashSet<>();
+    private final Semaphore turn = new Semaphore(1, true);
+    private final RareWarning evictions = new RareWarning();
+    /** Written under the monitor. */
+    private final AtomicLong used = new AtomicLong();
+    /** The part of it that replies take. */
+    private long allReplies;
+    /** What is to be logged once the monitor is free, or null. */
+    private final AtomicReference<String> warning = new AtomicReference<>();
+    private long evicted;
+    private volatile long turnEndedNs;
+
+    /** Makes a budget in which a connection waits for memory until nobody has got any for {@code patienceNs}. */
+    public ClientBudget(long total, long patienceNs, LongSupplier clockNs) {
+        this.total = total;
+        this.ceiling = total + total / 4 * 3;
+        this.patienceNs = patienceNs;
+        this.clockNs = clockNs;
+        turnEndedNs = clockNs.getAsLong();
+    }
+
+    public long used() {
+        return used.get();
+    }
+
+    /** Counts the clients that have given way. */
+    public synchronized long evicted() {
+        return evicted;
+    }
+
+    public Account open(Holder holder) {
+        return new Account(holder);
+    }
+
+    /** Closes accounts that have been stalled for longer than a time, until no more than so many bytes are used. */
+    private void evictDownTo(long bytes, long stalledLongerNs, long nowNs) {
+        while (used() > bytes) {
+            Account victim = null;
+            long longestNs = stalledLongerNs;
+            for (final Account account : holding) {
+                final long stalledNs = account.holder.stalledNs(nowNs);
+                if (stalledNs > longestNs) {
+                    victim = account;
+                    longestNs = stalledNs;
+                }
+            }
+            if (victim == null) {
+                return;
+            }
+            evict(victim, "stalled while it held");
+        }
+    }
+
+    private void evict(Account victim, String how) {
+        warning.set("the client at " + victim.holder.name() + " " + how + " " + (victim.held >> 10) + " KiB, and the "
+            + (total >> 10) + " KiB for all clients are used up; its connection is closed. Let it read its replies, "
+            + "or give this node more heap");
+        evicted++;
+        victim.close();
+        victim.holder.giveWay();
+    }
+
+    /** Outside the monitor, since a log may block. */
+    private void warn() {
+        final String text = warning.getAndSet(null);
+        if (text != null) {
+            evictions.log(clockNs.getAsLong(), text);
+        }
+    }
+
+    /** Holds the share of one connection. */
+    public final class Account implements Memory {
+        private final Holder holder;
+        private long held;
+        private long replies;
+        private boolean isClosed;
+
+        private Account(Holder holder) {
+            this.holder = holder;
+        }
+
+        /** Returns the size of the whole budget. */
+        public long total() {
+            return total;
+        }
+
+        /** Takes memory, if need be from clients that have been stalled for longer than this one. */
+        @Override
+        public boolean reserve(long bytes) {
+            return reserve(bytes, false, false);
+        }
+
+        private boolean reserve(long bytes, boolean isReply, boolean hasTurn) {
+            final boolean isTaken;
+            synchronized (ClientBudget.this) {
+                if (used() + bytes > total && bytes <= total && !isClosed) {
+                    final long nowNs = clockNs.getAsLong();
+                    evictDownTo(total - bytes, Math.max(STALL_NS, holder.stalledNs(nowNs)), nowNs);
+                }
+                // Requests may wait for this turn to end, so a reply that is the only one does not wait for them.
+                final long most = hasTurn && allReplies == replies ? ceiling : total;
+                isTaken = used() + bytes <= most && add(bytes, isReply);
+            }
+            warn();
+            return isTaken;
+        }
+
+        /** As {@link #reserve}, for a reply. */
+        public boolean reserveReply(long bytes, boolean hasTurn) {
+            return reserve(bytes, true, hasTurn);
+        }
+
+        /** Counts a reply that is there already. This client may be the one to give way. */
+        public void overdraw(long bytes) {
+            synchronized (ClientBudget.this) {
+                add(bytes, true);
+                final long nowNs = clockNs.getAsLong();
+                evictDownTo(total, STALL_NS, nowNs);
+                evictDownTo(total + total / 4, HURRIED_STALL_NS, nowNs);
+                while (used() > ceiling) {
+                    evict(Collections.max(holding, Comparator.comparingLong(account -> account.held)), "held");
+                }
+            }
+            warn();
+        }
+
+        /** Gives back the memory of replies. */
+        public void releaseReply(long bytes) {
+            if (bytes != 0) {
+                synchronized (ClientBudget.this) {
+                    add(-bytes, true);
+                }
+            }
+        }
+
+        /** Tells whether this connection holds any memory. */
+        public boolean isHolding() {
+            synchronized (ClientBudget.this) {
+                return held > 0;
+            }
+        }
+
+        @Override
+        public void release(long bytes) {
+            if (bytes != 0) {
+                synchronized (ClientBudget.this) {
+                    add(-bytes, false);
+                }
+            }
+        }
+
+        private boolean add(long bytes, boolean isReply) {
+            if (isClosed) {
+                return false;
+            }
+            held += bytes;
+            used.addAndGet(bytes);
+            replies += isReply ? bytes : 0;
+            allReplies += isReply ? bytes : 0;
+            if (held == 0) {
+                holding.remove(this);
+            } else {
+                holding.add(this);
+            }
+            return true;
+        }
+
+        /** Tells whether some connection waits for memory, which others must then leave to it. */
+        public boolean isAwaited() {
+            return turn.availablePermits() == 0;
+        }
+
+        /** Waits behind those that came before, and tells whether the turn has come; {@link #endTurn} ends it. */
+        public boolean awaitTurn() {
+            try {
+                turn.acquire(); // each turn ends within the patience
+                return true;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+
+        /** Waits in its turn until the memory for a reply is reserved, and tells whether it is. */
+        public boolean await(long bytes, long sinceNs) {
+            final long untilNs = (turnEndedNs - sinceNs > 0 ? turnEndedNs : sinceNs) + patienceNs;
+            while (!reserveReply(bytes, true)) {
+                if (isClosed() || clockNs.getAsLong() - untilNs >= 0 || Thread.currentThread().isInterrupted()) {
+                    return false;
+                }
+                LockSupport.parkNanos(POLL_NS);
+            }
+            return true;
+        }
+
+        /** Lets the next one go on. If this one was served, the patience of all begins anew. */
+        public void endTurn(boolean wasServed) {
+            if (wasServed) {
+                turnEndedNs = clockNs.getAsLong();
+            }
+            turn.release();
+        }
+
+        private boolean isClosed() {
+            synchronized (ClientBudget.this) {
+                return isClosed;
+            }
+        }
+
+        /** Gives back all, and refuses what is asked later. */
+        public void close() {
+            synchronized (ClientBudget.this) {
+                add(-replies, true);
+                add(-held, false);
+                isClosed = true;
+            }
+        }
+    }
+}

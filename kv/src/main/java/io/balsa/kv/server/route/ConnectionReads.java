@@ -1,0 +1,121 @@
+package io.balsa.kv.server.route;
+
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.ReadingWords;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.server.Replica;
+import io.balsa.raft.Reading;
+
+/**
+ * Keeps how one connection reads, and how old its last read was.
+ *
+ * <p>A batch is either for the leader, or holds only reads that this node serves in one way. It begins when the batch
+ * before is answered, which orders the reads at this node with the connection's writes at the leader. Not for several
+ * threads.
+ */
+public final class ConnectionReads {
+    /** Null for the reads of the node itself, which are short. */
+    private ReplyRoom room;
+    private Reading chosen = Reading.LEADER;
+    /** Null until the batch holds a request for the store. */
+    private Reading ofBatch;
+    /** Whether the state of this node may lack a write of this connection. */
+    private boolean behindOwnWrites;
+    /** Whether this node has served the read whose answer comes next, and from how old a state. */
+    private boolean servedHere;
+    private long servedAgeMs;
+    private long lastAgeMs = ReadingWords.UNKNOWN_AGE;
+
+    /** Sets the memory in which the replies to reads are built. */
+    public void buildIn(ReplyRoom replies) {
+        room = replies;
+    }
+
+    /** As {@link ReplyRoom#build}. */
+    Route.Result build(Function<LongPredicate, Route.Result> read) {
+        return room == null ? read.apply(bytes -> true) : room.build(read);
+    }
+
+    /** Returns the memory for the replies; null where they are not counted. */
+    ReplyRoom room() {
+        return room;
+    }
+
+    public Reading chosen() {
+        return chosen;
+    }
+
+    public void choose(Reading reading) {
+        chosen = reading;
+    }
+
+    public void beginBatch() {
+        ofBatch = null;
+    }
+
+    /** Counts a request into the batch. Returns false when it must wait for the next one. */
+    public boolean admit(Request request) {
+        return switch (request) {
+            case Request.Plain(Call call) ->
+                admit(call instanceof Call.Look && !(call instanceof Call.ReadIndex) ? chosen : Reading.LEADER);
+            case Request.Keys keys -> admit(chosen);
+            case Request.Scan scan -> admit(chosen);
+            case Request.OfTransaction.Watch watch -> admit(chosen); // the reads that follow are no older
+            case Request.OfTransaction.Step step -> admit(Reading.LEADER);
+            case Request.InSession inSession -> admit(Reading.LEADER);
+            default -> true;
+        };
+    }
+
+    private boolean admit(Reading reading) {
+        if (ofBatch == null) {
+            ofBatch = reading;
+        }
+        return ofBatch.equals(reading);
+    }
+
+    /** Returns what the reads of this batch ask of the replica. */
+    Reading needed() {
+        if (ofBatch == null) {
+            return Reading.LEADER;
+        }
+        return behindOwnWrites && ofBatch.maxAge().isPresent() ? Reading.ANYWHERE : ofBatch;
+    }
+
+    /** Notes the age of the replica's state. Called before the state is read: it can only become newer. */
+    void serving(Reading reading, Replica replica) {
+        servedHere = true;
+        if (reading.equals(Reading.LEADER) || reading.equals(Reading.ANYWHERE)) {
+            servedAgeMs = 0;
+            return;
+        }
+        final long boundMs = reading.maxAge().map(Duration::toMillis).orElse(Long.MAX_VALUE);
+        final long ageMs = Math.min(boundMs, replica.age().map(age -> age.toMillis() + 1).orElse(Long.MAX_VALUE));
+        servedAgeMs = ageMs == Long.MAX_VALUE ? ReadingWords.UNKNOWN_AGE : ageMs;
+    }
+
+    /** Notes the answer to a call, in the order of the connection. */
+    public void answered(Call call, KvReply reply) {
+        if (call instanceof Call.Update update && !update.command().isRead()) {
+            behindOwnWrites = true;
+        } else if (call instanceof Call.Update || call instanceof Call.Look) {
+            final long ageMs = servedHere ? servedAgeMs : 0;
+            lastAgeMs = reply instanceof KvReply.Failure ? ReadingWords.UNKNOWN_AGE : ageMs;
+            // A read for the leader may have been confirmed before the writes of its own batch.
+            if (servedHere && lastAgeMs == 0 && !Reading.LEADER.equals(ofBatch)) {
+                behindOwnWrites = false;
+            }
+        }
+        servedHere = false;
+    }
+
+    /** Returns the answer to {@code BALSA.AGE}. */
+    public KvReply lastAge() {
+        return new KvReply.Int(lastAgeMs);
+    }
+}

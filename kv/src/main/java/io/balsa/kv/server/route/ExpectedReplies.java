@@ -1,0 +1,94 @@
+package io.balsa.kv.server.route;
+
+import java.util.List;
+
+import io.balsa.kv.command.Work;
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.data.StringValue;
+import io.balsa.kv.data.Value;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Footprint;
+import io.balsa.kv.store.Item;
+import io.balsa.kv.store.KvView;
+import io.balsa.kv.store.Needs;
+import io.balsa.kv.store.Transaction;
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Estimates the replies that the log will give to one batch. All of them may come before the client reads any, and each
+ * may hold another version of a value. Not for several threads.
+ */
+public final class ExpectedReplies {
+    /** The first slot that is not counted. */
+    private int next;
+    /** The longest value that the commands so far may have written to any key. */
+    private long longestWritten;
+
+    /** Begins a batch. */
+    public void clear() {
+        next = 0;
+        longestWritten = 0;
+    }
+
+    /** Notes in each slot that is new since the last call how long its reply would be, and returns the sum. */
+    public long count(List<Slot> slots, KvView view) {
+        long bytes = 0;
+        for (; next < slots.size(); next++) {
+            final Slot slot = slots.get(next);
+            slot.expectedBytes = slot.call instanceof Call.Update(Command update) ? of(update, view)
+                : slot.call instanceof Call.Point(Command point) ? of(point, view) : 0;
+            bytes += slot.expectedBytes;
+        }
+        return bytes;
+    }
+
+    private long of(Command command, KvView view) {
+        if (command.op() == OpCode.TRANSACTION) {
+            long bytes = 0;
+            for (final List<byte[]> words : Transaction.of(command.arguments()).commands()) {
+                bytes += of(Command.call(words), view);
+            }
+            return Math.min(bytes, Limits.REPLY_BYTES);
+        }
+        if (command.needs(Needs.EFFORT | Needs.TRIAL)) {
+            return command.runsAtLeader() ? 1 : longestWritten; // the former only to be watched
+        }
+        if (command.isRead()) {
+            final KvReply reply = view.read(command, Work.ofEntry(Work.STEPS, Limits.REPLY_BYTES));
+            return reply instanceof KvReply.Int ? 0 : Math.max(reply.keptBytes(), longestWritten);
+        }
+        final List<byte[]> words = command.arguments();
+        final String name = command.name();
+        final long shown = Footprint.showsValues(command) ? Math.max(longestElement(words, view), longestWritten) : 0;
+        if (name.equals("APPEND")) {
+            longestWritten += words.getLast().length;
+        } else if (name.startsWith("RENAME")) {
+            longestWritten = Math.max(longestWritten, longestElement(words, view));
+        } else {
+            for (int i = 0; i < words.size(); i++) {
+                longestWritten = Math.max(longestWritten, words.get(i).length);
+            }
+        }
+        return shown;
+    }
+
+    /** Returns the longest string that the words name, or the mean element of a collection times a pop's count. */
+    private static long longestElement(List<byte[]> words, KvView view) {
+        final byte[] last = words.getLast();
+        final long count = words.size() > 2 && Decimal.isNumber(last) ? Decimal.parse(last) : 1;
+        long longest = 1;
+        for (final byte[] word : words) {
+            final Item item = view.map().get(word);
+            if (item != null) {
+                final Value value = item.value();
+                final int parts = Math.max(1, value.partCount());
+                longest = Math.max(longest, value instanceof StringValue string ? string.bytes().length
+                    : value.heapBytes() / parts * Math.clamp(count, 1, parts));
+            }
+        }
+        return longest;
+    }
+}

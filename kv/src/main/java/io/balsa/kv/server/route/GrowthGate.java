@@ -1,0 +1,81 @@
+package io.balsa.kv.server.route;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Footprint;
+import io.balsa.kv.store.HeapShare;
+import io.balsa.kv.store.KvStateMachine;
+
+/**
+ * Refuses commands by which the state would outgrow the heap of this node or of one that it leads. Asked before a
+ * command is proposed: what is in the log is executed by all. Reads, deletes and writes that make a value shorter pass.
+ * For any thread.
+ */
+public final class GrowthGate {
+    /** The answer of {@link #admit} to a command that may not be proposed. */
+    static final long REFUSED = -1;
+
+    private final KvStateMachine machine;
+    private final AtomicLong underWay = new AtomicLong();
+    private volatile long followersLimit = Long.MAX_VALUE;
+
+    GrowthGate(KvStateMachine machine) {
+        this.machine = machine;
+    }
+
+    /** Sets the least that a follower's heap has for the state. */
+    void followersLimit(long bytes) {
+        followersLimit = bytes;
+    }
+
+    /** How large the state may grow. */
+    public long limit() {
+        return Math.min(machine.share().growth(), followersLimit);
+    }
+
+    /** Returns what the command may add, for {@link #settled} when its fate is known, or {@link #REFUSED}. */
+    long admit(Command command) {
+        final long unpacking = Footprint.unpacking(machine.view(), command);
+        final long most = Footprint.growthAtMost(command) + unpacking;
+        if (most == 0 || fits(most)) {
+            return most;
+        }
+        final long growth = Footprint.growth(machine.view(), command) + unpacking;
+        return growth == 0 || fits(growth) ? growth : REFUSED;
+    }
+
+    /** Returns by how many bytes the state may still grow. */
+    long room() {
+        return Math.max(0, limit() - machine.heapBytes());
+    }
+
+    /** Returns the memory that one request may take beside the state, at every member. */
+    long allowance() {
+        return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - underWay.get()));
+    }
+
+    /** Admits this growth, for {@link #settled}, if there is room for it. */
+    boolean fits(long growth) {
+        if (machine.heapBytes() + underWay.addAndGet(growth) <= limit()) {
+            return true;
+        }
+        underWay.addAndGet(-growth);
+        return false;
+    }
+
+    /** A command was applied, or never will be, or may be by another leader. */
+    void settled(long growth) {
+        if (growth != 0) {
+            underWay.addAndGet(-growth);
+        }
+    }
+
+    KvReply.Failure refusal() {
+        return new KvReply.Failure(KvReply.Code.OOM, "command not allowed: the state takes "
+            + HeapShare.mebibytes(machine.heapBytes()) + " of the " + HeapShare.mebibytes(limit())
+            + " that the heap of "
+            + "each node has for it; delete keys, or start the nodes with more heap (-Xmx); not executed");
+    }
+}

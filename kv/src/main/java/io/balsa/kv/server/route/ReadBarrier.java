@@ -1,0 +1,31 @@
+package io.balsa.kv.server.route;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.route.Route.Result;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
+
+/** Waits until the replica may be read; the answer is the read index. */
+final class ReadBarrier extends ReplicaCall implements ReadCompletion {
+    final Reading reading;
+
+    ReadBarrier(Reading reading) {
+        this.reading = reading;
+    }
+
+    void ask(Replica replica) {
+        taken(replica.offerRead(reading, this));
+    }
+
+    @Override
+    public void onReadable(long readIndex) {
+        complete(new Result.Answered(new KvReply.Int(readIndex)));
+    }
+
+    @Override
+    public void onNotReadable(Outcome.Reason reason, int leaderHint) {
+        refuse(reason);
+    }
+}

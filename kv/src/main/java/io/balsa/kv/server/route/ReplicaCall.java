@@ -1,0 +1,88 @@
+package io.balsa.kv.server.route;
+
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.kv.server.route.Route.Attempt;
+import io.balsa.kv.server.route.Route.Result;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftNode;
+
+/** Waits for the replica's answer, which its loop thread gives once. */
+abstract class ReplicaCall implements Attempt {
+    /** Who is to be told of an answer, and who else. */
+    private record Waiter(Runnable wake, Waiter next) {
+    }
+
+    private final AtomicReference<Waiter> waiters = new AtomicReference<>();
+    private volatile Result result;
+
+    @Override
+    public final boolean isRefused() {
+        return result instanceof Result.Refused;
+    }
+
+    @Override
+    public final boolean wakeWhenDone(Runnable wake) {
+        if (result != null) {
+            return false;
+        }
+        Waiter next = waiters.get();
+        while (!waiters.compareAndSet(next, new Waiter(wake, next))) {
+            next = waiters.get();
+        }
+        return result == null; // published before this look, so that either side sees the other
+    }
+
+    @Override
+    public final Result await(long deadlineNs) {
+        final Thread thread = Thread.currentThread();
+        if (result == null && wakeWhenDone(() -> LockSupport.unpark(thread))) {
+            while (result == null) {
+                final long left = deadlineNs - System.nanoTime();
+                if (left <= 0) {
+                    return overdue();
+                }
+                if (thread.isInterrupted()) {
+                    return new Result.Lost("this node is closing");
+                }
+                LockSupport.parkNanos(this, left);
+            }
+        }
+        return result;
+    }
+
+    /** Returns the result for a caller whose time is up. */
+    Result overdue() {
+        return new Result.Lost("no majority answered in time");
+    }
+
+    /** Returns the size of the reply; 0 while there is none. */
+    final long replyBytes() {
+        return result instanceof Result.Answered answered ? answered.reply().keptBytes() : 0;
+    }
+
+    /** Takes what the engine returned when the call was offered. */
+    final void taken(int code) {
+        switch (code) {
+            case RaftNode.ACCEPTED -> {
+                // the completion tells the rest
+            }
+            case RaftNode.OVERLOADED -> refuse(Outcome.Reason.OVERLOADED);
+            case RaftNode.TOO_LARGE -> refuse(Outcome.Reason.TOO_LARGE);
+            case RaftNode.STOPPED -> refuse(Outcome.Reason.STOPPED);
+            default -> throw new IllegalStateException("the engine returned " + code);
+        }
+    }
+
+    final void refuse(Outcome.Reason reason) {
+        complete(Result.Refused.because(reason));
+    }
+
+    void complete(Result outcome) {
+        result = outcome;
+        for (Waiter waiter = waiters.getAndSet(null); waiter != null; waiter = waiter.next) {
+            waiter.wake.run();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.balsa.kv.server.route;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
+import io.balsa.kv.server.route.Route.Attempt;
+import io.balsa.kv.server.route.Route.Result;
+
+/** Finds out what became of writes that were under way behind one that has no answer. */
+final class Settlement {
+    /** How long to wait, for all attempts of a round together, to learn what became of those that lead nowhere. */
+    static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private Settlement() {
+    }
+
+    /** Whether a command was not executed because its session is gone or counts otherwise. */
+    static boolean isOfSession(KvReply reply) {
+        return reply instanceof KvReply.Failure failure
+            && (failure.code() == Code.SEQUENCE || failure.code() == Code.SESSIONEXPIRED);
+    }
+
+    /** Nothing can have been executed after a number that never will be: the rest is refused for the same reason. */
+    static void refuseAfter(List<Slot> slots, int position) {
+        for (final Slot later : slots.subList(position + 1, slots.size())) {
+            if (later.isNumberedHere()) {
+                later.reply = slots.get(position).reply;
+            }
+        }
+    }
+
+    /** Ends the attempts from here on, before the numbers that they had are forgotten. */
+    static void settleFrom(List<Slot> slots, int start) {
+        final long untilNs = System.nanoTime() + PATIENCE_NS;
+        for (final Slot slot : slots.subList(start, slots.size())) {
+            if (slot.call != null && slot.reply == null && settle(slot, untilNs) != null) {
+                slot.unknown = !slot.isHarmless(); // executed: it will get its stored reply when it is submitted again
+            }
+        }
+    }
+
+    /** Ends the attempt under way, noting whether it can still be executed; its answer, if it has come. */
+    static KvReply settle(Slot slot, long untilNs) {
+        final Attempt attempt = slot.attempt;
+        slot.attempt = null;
+        if (attempt == null || slot.isHarmless()) {
+            return null;
+        }
+        return switch (attempt.await(untilNs)) {
+            case Result.Refused refused -> null;
+            case Result.Lost lost -> {
+                slot.unknown = true;
+                yield null;
+            }
+            case Result.Answered answered -> isOfSession(answered.reply()) ? null : answered.reply();
+        };
+    }
+}

@@ -1,0 +1,57 @@
+package io.balsa.kv.server.route;
+
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Command;
+
+/** Hands calls to the replica in this process. While scripts run, all writes go by way of its {@link Trials}. */
+final class TrialRoute implements Route {
+    private final LocalRoute local;
+    private final Trials trials;
+    private Caller caller = Caller.ANONYMOUS;
+    /** The write of this round that the trials got last, or null. */
+    private QueuedWrite last;
+
+    TrialRoute(LocalRoute local, Trials trials) {
+        this.local = local;
+        this.trials = trials;
+    }
+
+    @Override
+    public Attempt submit(long client, long sequence, long acknowledged, Command command) {
+        return resubmit(client, sequence, acknowledged, command, 0);
+    }
+
+    @Override
+    public Attempt resubmit(long client, long sequence, long acknowledged, Command command, int outdated) {
+        if (!command.runsAtLeader() && !trials.isActive()) {
+            return local.submit(client, sequence, acknowledged, command);
+        }
+        final QueuedWrite write = new QueuedWrite(caller, client, sequence, acknowledged, command, outdated);
+        trials.submit(write, last);
+        last = write;
+        return write;
+    }
+
+    @Override
+    public Attempt submit(Call call) {
+        return local.submit(call);
+    }
+
+    @Override
+    public void actFor(Caller next) {
+        caller = next;
+        local.actFor(next);
+    }
+
+    @Override
+    public void flush() {
+        last = null;
+        local.flush();
+    }
+
+    @Override
+    public void close() {
+        local.close();
+    }
+}

@@ -1,0 +1,95 @@
+package io.balsa.kv.store;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Predicts the state that the entries under way will leave, so that a {@link Trial} need not wait for their commit. It
+ * may be wrong: the {@link Effects} of the trial then do not hold at their entry. Never changes.
+ *
+ * @param applied   the state that the prediction began with
+ * @param view      the predicted state; its revisions above those of {@code applied} are invented
+ * @param keptBytes an estimate of what it keeps alive beside the state: its own copies, and the values they replace
+ */
+public record Forecast(KvView applied, KvView view, long keptBytes) {
+    /** Returns the forecast with no entry under way. */
+    public static Forecast of(KvView applied) {
+        return new Forecast(applied, applied, 0);
+    }
+
+    /** Returns the same keys at another time. */
+    public Forecast at(Moment moment) {
+        return moment.equals(view.moment()) ? this : new Forecast(applied, view.at(moment), keptBytes);
+    }
+
+    /** Returns the forecast with one more entry, as a member would execute it now. */
+    public Forecast after(Command command) {
+        if (command.isRead()) {
+            return this;
+        }
+        if (command.op() == OpCode.EFFECTS) {
+            final Effects effects = decoded(command);
+            return areUntouched(effects.watched()) && effects.holdAt(view)
+                ? with(effects.executeOn(view, view.revision() + 1), command) : this;
+        }
+        if (command.op() == OpCode.TRANSACTION && !areUntouched(Transaction.of(command.arguments()).watched())) {
+            return this;
+        }
+        final Draft draft = Draft.aside(view, 0);
+        new Execution(draft).run(command);
+        return with(draft, command);
+    }
+
+    /** Tells whether the effects of a trial would hold as the next entry. */
+    public boolean admits(Command effects) {
+        return decoded(effects).holdAt(view);
+    }
+
+    /** Tells whether the entries under way change any key. */
+    public boolean hasChanges() {
+        return view.revision() != applied.revision();
+    }
+
+    /** Tells whether a key is there with a revision that is invented. */
+    public boolean hasChanged(byte[] key) {
+        return view.revision(key) > applied.revision();
+    }
+
+    Forecast with(Draft draft, Command command) {
+        // The arguments and the copied parts count twice, since they may replace as much.
+        long bytes = 2 * draft.work().keptBytes();
+        for (final byte[] argument : command.arguments()) {
+            bytes += 2L * argument.length;
+        }
+        for (final Draft.Event event : draft.events()) {
+            bytes += switch (event) {
+                case Draft.Replaced one -> one.change() == Draft.Change.EDITED ? one.freedBytes()
+                    : bytesOf(view, one.key()) + bytesOf(draft.view(), one.key());
+                case Draft.Cleared cleared -> view.heapBytes();
+                case Draft.Published published -> 0;
+            };
+        }
+        return new Forecast(applied, draft.view().at(view.moment()), keptBytes + bytes);
+    }
+
+    private static long bytesOf(KvView keys, byte[] key) {
+        final Item item = keys.map().get(key);
+        return item == null ? 0 : item.heapBytes(key);
+    }
+
+    /** Misses a key that came and went, which makes the forecast wrong and no more. */
+    private boolean areUntouched(List<KeyRevision> watched) {
+        return watched.stream().allMatch(watch -> view.revision(watch.key()) <= watch.revision());
+    }
+
+    private static Effects decoded(Command effects) {
+        try {
+            return Effects.of(effects.arguments());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

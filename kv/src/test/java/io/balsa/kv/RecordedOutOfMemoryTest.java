@@ -1,0 +1,59 @@
+package io.balsa.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.testkit.DirectoryArchive;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens a log whose last command, an LREM, ended commit 98f7ee6 at each start. The heap is the same as then. */
+@Tag("slow")
+@Timeout(180)
+final class RecordedOutOfMemoryTest {
+    private static final Path RECORDED = Path.of("src/test/resources/98f7ee6/out-of-memory");
+    private static final long LREM_INDEX = 151;
+    private static final long ITEMS_LEFT = 1_400_000;
+
+    @Test
+    void theLogOpensAndItsLastCommandTakesEffect(@TempDir Path dir) throws Exception {
+        try (InputStream archive = Files.newInputStream(RECORDED)) {
+            DirectoryArchive.unpack(archive, dir);
+        }
+        final Path output = dir.resolve("output.txt");
+        final Process node = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "@../engine/node/bin/jvm.args", "-Xmx128m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
+            "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+            RecordedOutOfMemoryTest.class.getName(), dir.toString())
+            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        try {
+            final int status = node.waitFor();
+            assertEquals(0, status, Files.readString(output));
+        } finally {
+            node.destroyForcibly();
+        }
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        try (LevelTwoGroup group = new LevelTwoGroup(1)) {
+            group.start(Path.of(arguments[0]), false);
+            while (group.nodes.getFirst().status().appliedIndex() < LREM_INDEX) {
+                LockSupport.parkNanos(10_000_000);
+            }
+            try (RespSocket client = group.client(0)) {
+                assertEquals(ITEMS_LEFT, client.ask("LLEN", "queue"));
+                assertEquals(List.of(), client.ask("LPOS", "queue", "twice", "COUNT", "0"));
+                assertEquals(ITEMS_LEFT + 1, client.ask("RPUSH", "queue", "more"));
+            }
+        }
+    }
+}

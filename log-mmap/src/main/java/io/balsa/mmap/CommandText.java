@@ -1,0 +1,162 @@
+package io.balsa.mmap;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Shows a logged command in one line, without the classes of the program that wrote it. A typed command is CBOR, and
+ * appears in its diagnostic notation (RFC 8949, section 8). Other bytes appear in hexadecimal.
+ */
+final class CommandText {
+    // The layout of a session's entry, which is a stored format.
+    private static final int SESSION_COMMAND = 2;
+    private static final int SESSION = 17;
+    private static final int SEQUENCE = 25;
+    private static final int SESSION_HEADER = 41;
+
+    private static final byte EXACT_FORM = (byte) 0xE4;
+    private static final byte OPEN_MAP = (byte) 0xBF;
+    private static final byte END = (byte) 0xFF;
+    private static final int OPEN = 31;
+    /** A typed value has up to 1,000 levels, and the arrays of its optionals and times between them. */
+    private static final int DEEPEST = 2_002;
+
+    private final ByteBuffer in;
+    private final StringBuilder text = new StringBuilder();
+
+    private CommandText(byte[] bytes) {
+        in = ByteBuffer.wrap(bytes);
+    }
+
+    /** Shows an entry of a session, with at most {@code longest} characters of its command. */
+    static String ofSession(DirectBuffer buffer, int offset, int length, int longest) {
+        if (length < SESSION_HEADER || buffer.getByte(offset) != SESSION_COMMAND) {
+            return "no command";
+        }
+        return "command " + buffer.getLong(offset + SEQUENCE, LITTLE_ENDIAN) + " of "
+            + buffer.getLong(offset + SESSION, LITTLE_ENDIAN) + ": "
+            + of(buffer, offset + SESSION_HEADER, length - SESSION_HEADER, longest);
+    }
+
+    static String of(DirectBuffer buffer, int offset, int length, int longest) {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        final CommandText cbor = new CommandText(bytes);
+        final String whole = cbor.isTyped() ? cbor.text.toString() : hexadecimal(bytes);
+        return whole.length() <= longest ? whole : whole.substring(0, longest) + "...";
+    }
+
+    private static String hexadecimal(byte[] bytes) {
+        return "h'" + HexFormat.of().formatHex(bytes) + "'";
+    }
+
+    /** Reads the bytes, and returns whether they are one typed value. A lone number is more likely a byte command. */
+    private boolean isTyped() {
+        try {
+            final byte first = in.get();
+            if (first != EXACT_FORM) {
+                in.rewind();
+            }
+            item(0);
+            return !in.hasRemaining() && (first == EXACT_FORM || first == OPEN_MAP || in.position() > Long.BYTES);
+        } catch (BufferUnderflowException | IllegalArgumentException | StackOverflowError otherBytes) {
+            return false;
+        }
+    }
+
+    private void item(int depth) {
+        require(depth <= DEEPEST);
+        final int first = Byte.toUnsignedInt(in.get());
+        final int small = first & OPEN;
+        final long argument = argument(small);
+        switch (first >> 5) {
+            case 0 -> text.append(Long.toUnsignedString(argument));
+            case 1 -> text.append(~argument);
+            case 2, 3 -> string(first >> 5 == 3, small, argument, depth);
+            case 4 -> items("[]", small, argument, depth);
+            case 5 -> items("{}", small, argument, depth);
+            case 6 -> {
+                text.append(argument).append('(');
+                item(depth + 1);
+                text.append(')');
+            }
+            default -> text.append(simple(small, argument));
+        }
+    }
+
+    private long argument(int small) {
+        return switch (small) {
+            case 24 -> Byte.toUnsignedLong(in.get());
+            case 25 -> Short.toUnsignedLong(in.getShort());
+            case 26 -> Integer.toUnsignedLong(in.getInt());
+            case 27 -> in.getLong();
+            default -> small;
+        };
+    }
+
+    private static String simple(int small, long bits) {
+        return switch (small) {
+            case 20 -> "false";
+            case 21 -> "true";
+            case 22 -> "null";
+            case 26 -> Float.toString(Float.intBitsToFloat((int) bits));
+            case 27 -> Double.toString(Double.longBitsToDouble(bits));
+            default -> throw new IllegalArgumentException("no typed value");
+        };
+    }
+
+    private void string(boolean isText, int small, long length, int depth) {
+        if (small == OPEN) { // a long one, in chunks
+            items("()", small, length, depth);
+            return;
+        }
+        require(length >= 0 && length <= in.remaining());
+        final byte[] bytes = new byte[(int) length];
+        in.get(bytes);
+        if (!isText) {
+            text.append(hexadecimal(bytes));
+            return;
+        }
+        text.append('"');
+        for (final char letter : new String(bytes, UTF_8).toCharArray()) {
+            if (Character.isISOControl(letter)) { // they would end the line, or steer a terminal
+                text.append("\\u").append(HexFormat.of().toHexDigits(letter));
+            } else {
+                text.append(letter == '"' || letter == '\\' ? "\\" : "").append(letter);
+            }
+        }
+        text.append('"');
+    }
+
+    private void items(String brackets, int small, long count, int depth) {
+        text.append(brackets.charAt(0));
+        for (long done = 0; small == OPEN ? !skipsEnd() : done < count; done++) {
+            text.append(done == 0 ? "" : ", ");
+            item(depth + 1);
+            if (brackets.equals("{}")) {
+                text.append(": ");
+                item(depth + 1);
+            }
+        }
+        text.append(brackets.charAt(1));
+    }
+
+    private boolean skipsEnd() {
+        require(in.hasRemaining());
+        final boolean ends = in.get(in.position()) == END;
+        in.position(in.position() + (ends ? 1 : 0));
+        return ends;
+    }
+
+    private static void require(boolean holds) {
+        if (!holds) {
+            throw new IllegalArgumentException("no typed value");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.balsa.mmap;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.balsa.mmap.disk.Disk;
+import org.agrona.BitUtil;
+
+/** Takes and returns the space of files, for which the JDK has no calls. */
+final class FileSpace {
+    // FALLOC_FL_PUNCH_HOLE and FALLOC_FL_KEEP_SIZE
+    private static final int PUNCH_HOLE = 3;
+    private static final long PAGE = SegmentSpace.PAGE;
+
+    private FileSpace() {
+    }
+
+    /** Whether segments get their space ahead. Without its native part the library allocates nothing. */
+    static boolean canAllocate() {
+        return Platform.CURRENT == Platform.LINUX && Journal.Library.hasNativePart();
+    }
+
+    /** Makes an empty file occupy {@code bytes} bytes. */
+    static void allocate(Path file, long bytes) throws IOException {
+        if (Journal.Library.fallocate(file, 0, 0, bytes) && Files.size(file) >= bytes) {
+            return;
+        }
+        // The library tries several calls and keeps the error of the last, which is not the one that matters.
+        final long free = freeSpace(file);
+        if (free < bytes) {
+            throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + free + " are free");
+        }
+        // The C library or the file system lacks the call. Zeros take the space as surely.
+        try (RandomAccessFile zeroed = new RandomAccessFile(file.toFile(), "rw")) {
+            final byte[] page = new byte[SegmentSpace.PAGE];
+            for (long at = 0; at < bytes; at += PAGE) {
+                zeroed.write(page, 0, (int) Math.min(PAGE, bytes - at));
+            }
+        }
+    }
+
+    /** As {@link Disk#giveBack}; does nothing where the system cannot do it. */
+    static void giveBack(Path file, long from, long to) throws IOException {
+        final long start = BitUtil.align(from, PAGE);
+        final long length = to / PAGE * PAGE - start;
+        if (length > 0) {
+            Journal.Library.fallocate(file, PUNCH_HOLE, start, length);
+        }
+    }
+
+    /** Makes an empty file a sparse one of {@code bytes} bytes, if twice as many are free. */
+    static void reserveByFreeSpace(Path file, long bytes) throws IOException {
+        final long free = freeSpace(file);
+        if (free < 2 * bytes) {
+            throw new IOException(file + ": " + free + " bytes free, " + 2 * bytes + " needed");
+        }
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength(bytes);
+        }
+    }
+
+    private static long freeSpace(Path file) throws IOException {
+        return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
+    }
+}

@@ -1,0 +1,120 @@
+package io.balsa.mapreduce.data;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Changes an output folder of this machine. */
+record LocalFolder(Path directory) implements OutputFolder {
+    @Override
+    public String locate(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    @Override
+    public List<String> names() {
+        return namesIn(directory);
+    }
+
+    private static List<String> namesIn(Path folder) {
+        final String[] names = folder.toFile().list();
+        return names == null ? List.of() : List.of(names);
+    }
+
+    @Override
+    public OptionalLong length(String name) throws IOException {
+        try {
+            return OptionalLong.of(Files.size(directory.resolve(name)));
+        } catch (final NoSuchFileException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public boolean isFolder(String name) {
+        return Files.isDirectory(directory.resolve(name));
+    }
+
+    @Override
+    public byte[] read(String name) throws IOException {
+        return Files.readAllBytes(directory.resolve(name));
+    }
+
+    @Override
+    public OutputStream create(String name) throws IOException {
+        return new FileOutputStream(directory.resolve(name).toFile()) {
+            private boolean closed;
+
+            @Override
+            public void close() throws IOException {
+                if (!closed) {
+                    closed = true;
+                    try {
+                        getFD().sync();
+                    } finally {
+                        super.close();
+                    }
+                }
+            }
+        };
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Files.deleteIfExists(directory.resolve(name));
+    }
+
+    @Override
+    public void makeFolder(String name) throws IOException {
+        final Path folder = Files.createDirectories(directory.resolve(name));
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            final Object mode = Files.getAttribute(directory, "unix:mode");
+            // Some mounts give all folders one mode, and refuse to set it.
+            if (!mode.equals(Files.getAttribute(folder, "unix:mode"))) {
+                Files.setAttribute(folder, "unix:mode", mode);
+            }
+        }
+    }
+
+    @Override
+    public void deleteFolder(String name) throws IOException {
+        final Path folder = directory.resolve(name);
+        List<String> files = namesIn(folder);
+        while (true) {
+            for (final String file : files) {
+                Files.deleteIfExists(folder.resolve(file));
+            }
+            try {
+                Files.deleteIfExists(folder);
+                return;
+            } catch (final DirectoryNotEmptyException e) {
+                final List<String> added = namesIn(folder);
+                if (added.equals(files)) {
+                    throw e;
+                }
+                files = added;
+            }
+        }
+    }
+
+    @Override
+    public void force() throws IOException {
+        try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
+            entries.force(true);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.balsa.mapreduce.data;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.task.JobFiles;
+
+/**
+ * Opens what a submitter writes to a service, whose processes may have another account. The folders that the submitter
+ * makes take the rights of the nearest one that was there: whoever could have made them can use them.
+ */
+public final class SubmittedFolder {
+    private static final int STICKY = 0b1_000_000_000;
+    private static final int OWNER = 0b111_000_000;
+    private static final int GROUP = 0b111_000;
+    private static final int OTHERS = 0b111;
+    private static final int EXECUTE = 0b001_001_001;
+    private static final int MODE = 0xfff;
+
+    private final Path folder;
+    /** The folders between that one and the model, innermost first. */
+    private final List<Path> missing = new ArrayList<>();
+    private Path model;
+
+    /** Notes which folders are there, and writes nothing. */
+    public SubmittedFolder(JobSpec spec, long jobId) {
+        folder = JobFiles.submittedDir(spec, jobId);
+        model = Path.of(spec.workDir()).toAbsolutePath();
+        findModel();
+    }
+
+    private void findModel() {
+        while (model.getParent() != null && !Files.exists(model)) {
+            missing.add(model);
+            model = model.getParent();
+        }
+    }
+
+    public Path path() {
+        return folder;
+    }
+
+    /** Makes the folder, still private, and those around it. Returns why this process cannot, if so. */
+    public Optional<String> make() {
+        findModel(); // the end of another job may have removed it
+        try {
+            JobFiles.makeWorkDir(folder);
+            for (final Path made : missing) {
+                inherit(made, MODE);
+            }
+            return Optional.empty();
+        } catch (final IOException e) {
+            return Optional.of("this process cannot write in " + folder.getParent() + " (" + Reason.of(e) + ")");
+        }
+    }
+
+    /** Lets the service read all in the folder, and remove it. */
+    public void share() throws IOException {
+        if (!Files.exists(folder)) {
+            return;
+        }
+        try (Stream<Path> tree = Files.walk(folder)) {
+            for (final Path each : tree.toList().reversed()) { // the folder opens last
+                inherit(each, Files.isDirectory(each) ? MODE & ~STICKY : rightsOfFile(each));
+            }
+        } catch (final UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Removes the plan and the copies of jars, for a job that goes without them. */
+    public void removeAllButPipes() throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            for (final Path entry : entries.toList()) {
+                final String name = entry.getFileName().toString();
+                if (name.startsWith("plan-") || name.startsWith("jar-")) {
+                    JobFolder.removeTree(entry);
+                }
+            }
+        }
+        removeIfEmpty();
+    }
+
+    /** Removes the folder and those that were made for it, as far as they are empty. */
+    public void removeIfEmpty() {
+        try {
+            Files.deleteIfExists(folder);
+            for (final Path made : missing) {
+                if (Files.isDirectory(made, LinkOption.NOFOLLOW_LINKS)) {
+                    Files.delete(made);
+                }
+            }
+        } catch (final IOException e) {
+            // it is in use
+        }
+    }
+
+    private static int rightsOfFile(Path file) {
+        final int readable = 0b110_100_100;
+        return Files.isExecutable(file) ? readable | EXECUTE : readable;
+    }
+
+    private void inherit(Path path, int mask) throws IOException {
+        if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return;
+        }
+        int mode = (Integer) Files.getAttribute(model, "unix:mode") | OWNER;
+        if (!trySet(path, "unix:gid", Files.getAttribute(model, "unix:gid"))) {
+            mode = (mode & ~GROUP) | (mode & OTHERS) << 3; // another group gets what all others have
+        }
+        trySet(path, "unix:mode", mode & mask);
+        trySet(path, "unix:uid", Files.getAttribute(model, "unix:uid")); // only root can, and has to
+    }
+
+    /** A file system may have fixed rights, and another account may have made the folder meanwhile. */
+    private static boolean trySet(Path path, String attribute, Object value) throws IOException {
+        try {
+            Files.setAttribute(path, attribute, value, LinkOption.NOFOLLOW_LINKS);
+            return true;
+        } catch (final FileSystemException e) {
+            return false;
+        }
+    }
+}

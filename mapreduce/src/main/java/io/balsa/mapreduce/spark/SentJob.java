@@ -1,0 +1,11 @@
+package io.balsa.mapreduce.spark;
+
+import java.io.Serializable;
+
+/**
+ * Holds all that a task needs to know of its job.
+ *
+ * @param spec the encoded job, with the locations that the user gave
+ */
+record SentJob(long id, byte[] spec, Bundle bundle, Storage storage) implements Serializable {
+}

@@ -1,0 +1,98 @@
+package io.balsa.mapreduce.streaming;
+
+import java.io.IOException;
+import java.util.Map;
+
+import io.balsa.mapreduce.ByteMapper;
+import io.balsa.mapreduce.ByteOutput;
+import io.balsa.mapreduce.InputFormat;
+import io.balsa.mapreduce.InputRecord;
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.Locations;
+
+/**
+ * Writes records to the mapper's command and emits its lines: the key ends at the first tab. With a combiner, the lines
+ * of each file, or split of one, pass through a {@code sort} and a combiner's command of their own first.
+ */
+final class CommandMapper implements ByteMapper {
+    private static final String SORT = "LC_ALL=C exec sort -s -t '\t' -k 1,1 -T \"$TMPDIR\" -S ";
+
+    private final Commands commands;
+    private final JobSpec spec;
+    private final boolean combines;
+    private ByteOutput output;
+    private String file = "";
+    private Command mapper;
+    private Command sort;
+    private Command combiner;
+
+    CommandMapper(Commands commands, JobSpec spec) {
+        this.commands = commands;
+        this.spec = spec;
+        combines = spec.combinerCommand().isPresent() && spec.reduces() > 0;
+    }
+
+    @Override
+    public void map(InputRecord record, ByteOutput pairs) throws IOException {
+        output = pairs;
+        if (!record.file().equals(file)) {
+            begin(record.file());
+        }
+        final int end = record.offset() + record.length();
+        mapper.write(record.array(), record.offset(), record.length());
+        if (spec.format() == InputFormat.LINES || record.length() > 0 && record.array()[end - 1] != '\n') {
+            mapper.write('\n');
+        }
+    }
+
+    private void begin(String next) throws IOException {
+        if (mapper != null) {
+            commands.finish(mapper);
+        } else if (combines) {
+            final String command = spec.combinerCommand().orElseThrow();
+            final String name = commands.name("combiner", command);
+            combiner = commands.start(name, command, Map.of(), output, lines(name, this::emit));
+            sort = commands.start(commands.name("the combiner's", "sort"), SORT + (spec.taskMemory() >> 11) + "K",
+                Map.of("TMPDIR", commands.spills().toString()), output,
+                sorted -> combiner.write(sorted, 0, sorted.length));
+        }
+        file = next;
+        final String uri = Locations.isLocal(file) ? "file:" + file : file;
+        final String command = spec.mapperCommand().orElseThrow();
+        final String name = commands.name(file + ": mapper", command);
+        mapper = commands.start(name, command, Map.of("mapreduce_map_input_file", uri, "map_input_file", uri), output,
+            lines(name, combines ? this::sort : this::emit));
+    }
+
+    private OutputLines lines(String name, OutputLines.Receiver receiver) {
+        return new OutputLines(name, spec.taskMemory() / 4, receiver);
+    }
+
+    /** Without reduces the whole line is the key, so that it reaches the output as it is. */
+    private void emit(byte[] line, int from, int to) {
+        final int tab = spec.reduces() == 0 ? to : OutputLines.indexOf('\t', line, from, to);
+        final int value = Math.min(tab + 1, to);
+        output.emit(line, from, tab - from, line, value, to - value);
+    }
+
+    /** The combiner gets its lines as a reducer does, each with a tab. */
+    private void sort(byte[] line, int from, int to) {
+        sort.write(line, from, to - from);
+        if (OutputLines.indexOf('\t', line, from, to) == to) {
+            sort.write('\t');
+        }
+        sort.write('\n');
+    }
+
+    @Override
+    public void close(ByteOutput pairs) {
+        output = pairs;
+        if (mapper != null) {
+            commands.finish(mapper);
+        }
+        if (sort != null) {
+            commands.finish(sort);
+            commands.finish(combiner);
+        }
+    }
+}

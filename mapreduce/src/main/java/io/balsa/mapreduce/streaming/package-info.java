@@ -1,0 +1,16 @@
+/**
+ * Runs shell commands as mappers, combiners and reducers, with the line protocol of Hadoop Streaming.
+ * {@code Commands} gives a task the mapper and the reducer, each of which feeds a {@code Command}.
+ *
+ * <h2>Reasons</h2>
+ * <ul>
+ * <li>A call on a pipe keeps its carrier and ignores interruption. So platform threads serve the pipes, and the task's
+ * thread waits for them on a queue, where it can be cancelled.
+ * <li>The task's thread takes a command's output while it waits to hand over input. Neither pipe can stall the other,
+ * and only that thread emits.
+ * <li>A worker may be killed, or replace its own process. So a separate shell, the {@code Warden}, ends a task's
+ * processes when its pipe from the worker closes.
+ * <li>An environment is fixed when a process starts, so a map starts its command anew for each of its files.
+ * </ul>
+ */
+package io.balsa.mapreduce.streaming;

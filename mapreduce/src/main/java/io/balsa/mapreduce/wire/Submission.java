@@ -1,0 +1,172 @@
+package io.balsa.mapreduce.wire;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.data.FrozenFiles;
+import io.balsa.mapreduce.data.StoredPlan;
+import io.balsa.mapreduce.data.SubmittedFolder;
+import io.balsa.mapreduce.data.Warnings;
+import io.balsa.mapreduce.data.input.InputPlan;
+import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.task.Split;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+
+/** Hands one job to the coordinators: with a stored plan, or with a list of splits where that cannot be. */
+final class Submission {
+    /** A job that can do without level 3 waits this long for a new group, whose last founder may never start. */
+    private static final Duration BRIEFLY = Duration.ofSeconds(5);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** What a list in a message can count. */
+    private static final int MOST_RUNS = 65_534;
+    /** Longer lists of splits fit no entry of a coordinator's log. */
+    private static final int MOST_BYTES = RaftLog.MAX_COMMAND_BYTES;
+
+    private final long id;
+    private final InputPlan plan;
+    private final JobSpec spec;
+    private final SubmittedFolder folder;
+    private final Function<Request, Answer> coordinator;
+
+    Submission(long id, InputPlan plan, SubmittedFolder folder, Function<Request, Answer> coordinator) {
+        this.id = id;
+        this.spec = plan.spec();
+        this.folder = folder;
+        this.plan = plan;
+        this.coordinator = coordinator;
+    }
+
+    /**
+     * Returns once the job is accepted.
+     *
+     * @param patience how long a service may take to reach its level; zero for a coordinator in this process
+     * @throws InvalidJobException if it is refused
+     */
+    void send(Duration patience) {
+        if (plan.maps().size() > StoredPlan.MOST_MAPS) {
+            throw new InvalidJobException("job " + spec.name() + " would have " + plan.maps().size() + " maps, and "
+                + StoredPlan.MOST_MAPS + " can be; "
+                + (spec.lab() ? "leave out --lab, which has a map for each file" : "give a larger --split"));
+        }
+        if (spec.lab() && spec.reduces() > MOST_RUNS) {
+            throw new InvalidJobException("job " + spec.name() + " asks for " + spec.reduces()
+                + " reduces; with --lab give 1 to " + MOST_RUNS);
+        }
+        final boolean service = !patience.isZero();
+        final String need = needOfLevelThree(plan.splits());
+        final Optional<String> unwritable = service ? folder.make() : Optional.empty();
+        if (unwritable.isPresent()) {
+            sendListed(spec, need, unwritable.get() + "; choose a --work in which both it and the workers can");
+            return;
+        }
+        final JobSpec frozen = FrozenFiles.freeze(spec, id);
+        final Request planned = submit(List.of(), EncodedSpec.of(withFirstInput(frozen), store(service)));
+        final Answer answer = askWhileRising(planned, need.isEmpty() && BRIEFLY.compareTo(patience) < 0 ? BRIEFLY
+            : patience);
+        if (!LowLevel.RISING.isSaidBy(answer) && !LowLevel.STAYING.isSaidBy(answer)) {
+            requireAccepted(answer);
+            return;
+        }
+        final Answer.Refused low = (LowLevel.RISING.isSaidBy(answer) ? LowLevel.RISING : LowLevel.STAYING).refusal();
+        final boolean older = !low.equals(answer); // such a coordinator would never remove the copies
+        sendListed(older ? spec : frozen, need, low.message());
+        if (older) {
+            try {
+                folder.removeAllButPipes();
+            } catch (final IOException e) {
+                Warnings.log(List.of("files are left in " + folder.path() + ": " + Reason.of(e) + "; remove them"));
+            }
+        }
+    }
+
+    /** @param why a clause that says why the job has no plan, and what to do */
+    private void sendListed(JobSpec job, String need, String why) {
+        if (!need.isEmpty()) {
+            throw new InvalidJobException("job " + spec.name() + " " + need + ", but " + why);
+        }
+        final List<Split> splits = plan.splits();
+        final Request.Submit listed = submit(splits.stream().map(Split::withoutStamp).toList(),
+            EncodedSpec.of(job.withMarksInWords(false).withCopies(HeldJars.originalsOf(job.jars()), Map.of())));
+        if (listed.spec().bytes().length > MOST_BYTES || RequestCodec.encode(listed).length > MOST_BYTES) {
+            throw new InvalidJobException("job " + spec.name() + " " + tooMany(splits) + ", but " + why);
+        }
+        requireAccepted(ask(listed));
+        Warnings.log(List.of("job " + spec.name() + " cannot notice changes to its input, since " + why));
+    }
+
+    /** Returns a clause that says why the job cannot run below level 3; empty if it may. */
+    private String needOfLevelThree(List<Split> splits) {
+        if (spec.firstLevel() >= Levels.PACKED_JOBS) {
+            return "has commands, side files or no reduces";
+        }
+        if (spec.reduces() > MOST_RUNS) {
+            return "has more than " + MOST_RUNS + " reduces";
+        }
+        return splits.size() > StoredPlan.MOST_MAPS ? tooMany(splits) : "";
+    }
+
+    private static String tooMany(List<Split> splits) {
+        return "has " + splits.size() + " splits, too many for one entry of the log";
+    }
+
+    private StoredPlan store(boolean service) {
+        try {
+            final StoredPlan stored = StoredPlan.write(plan, id, service);
+            if (service) {
+                folder.share();
+            }
+            return stored;
+        } catch (final IOException e) {
+            throw new InvalidJobException("the list of inputs of job " + spec.name() + " cannot be written in "
+                + spec.workDir() + ": " + Reason.of(e) + "; check the disk, or choose another --work", e);
+        }
+    }
+
+    /** The plan names all files, and a shell may have expanded a glob into more inputs than an entry holds. */
+    private static JobSpec withFirstInput(JobSpec spec) {
+        return new JobSpec(spec.name(), spec.classes(), spec.jars(), spec.format(), spec.inputs().subList(0, 1),
+            spec.reduces(), spec.outDir(), spec.workDir(), spec.taskMemory(), spec.splitBytes(), spec.lab(),
+            spec.sortValues(), spec.maxSkipped(), spec.maxAttempts(), spec.taskTimeoutMs(), spec.backups(),
+            spec.options());
+    }
+
+    private Request.Submit submit(List<Split> splits, EncodedSpec encoded) {
+        return new Request.Submit(id, spec.reduces(), spec.maxAttempts(), new JobFlags(spec.lab(), spec.backups()),
+            splits, encoded);
+    }
+
+    private Answer askWhileRising(Request submit, Duration longest) {
+        final long deadlineNs = System.nanoTime() + longest.toNanos();
+        Answer answer = ask(submit);
+        while (LowLevel.RISING.isSaidBy(answer) && deadlineNs - System.nanoTime() > 0) {
+            LockSupport.parkNanos(this, PAUSE_NS);
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InvalidJobException("told to stop while job " + spec.name() + " waited for its coordinators");
+            }
+            answer = ask(submit);
+        }
+        return answer;
+    }
+
+    /** A copy may have been refused and a later one accepted: then the job is found. */
+    private Answer ask(Request submit) {
+        final Answer answer = coordinator.apply(submit);
+        return answer instanceof Answer.Refused ? coordinator.apply(submit) : answer;
+    }
+
+    private void requireAccepted(Answer answer) {
+        if (answer instanceof Answer.Refused(String why)) {
+            throw new InvalidJobException("job " + spec.name() + " was refused: " + why);
+        }
+    }
+}

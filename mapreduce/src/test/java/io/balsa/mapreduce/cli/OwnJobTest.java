@@ -1,0 +1,93 @@
+package io.balsa.mapreduce.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import example.Probe;
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.code.ProbeJar;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** What {@code mr} does with a user's own job. */
+@Timeout(60)
+final class OwnJobTest {
+    @TempDir
+    private Path dir;
+
+    private static JobSpec spec(String... arguments) {
+        final JobOptions options = CommandLine.populateCommand(new JobOptions(), arguments);
+        try (HeldJars jars = options.holdJars()) {
+            return options.spec(2, jars);
+        }
+    }
+
+    private static List<Long> settings(String line) {
+        final JobSpec spec = spec((line + " --input in --out out").split(" "));
+        return List.of((long) spec.reduces(), (long) spec.maxSkipped(), spec.taskMemory() >> 20);
+    }
+
+    @Test
+    void onlyAGivenOptionReplacesItsSetting() {
+        assertEquals(List.of(1L, 1L, 2L), settings(Probe.class.getName()));
+        assertEquals(List.of(10L, 0L, 48L), settings(Probe.class.getName() + " --reduces 10 --skip 0 --memory 256m"));
+        assertEquals(List.of(10L, 0L, 48L), settings("wc"));
+    }
+
+    @Test
+    void aJobOfCommandsHasNoNameSoAllParametersAreInputs() throws Exception {
+        final String second = Files.createFile(dir.resolve("b")).toString();
+        final JobSpec spec = spec("--reducer", "uniq", "--input", "/a", second, "/c", "--out", "out");
+        assertEquals(Set.of("/a", second, "/c"), Set.copyOf(spec.inputs()));
+        assertEquals(List.of("cat", "uniq"), List.of(spec.mapperCommand().get(), spec.reducerCommand().get()));
+        assertThrows(IllegalArgumentException.class, () -> spec("wc", "--mapper", "cat", "--input", "a", "--out", "o"));
+        assertThrows(IllegalArgumentException.class, () -> spec("--input", "a", "--out", "o"));
+    }
+
+    @Test
+    void itIsLoadedOnceAndItsLogIsSeen() throws Exception {
+        final Path temporary = Files.createDirectory(dir.resolve("tmp"));
+        final Process mr = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1",
+            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-Djava.io.tmpdir=" + temporary,
+            "-cp", System.getProperty("java.class.path"), Main.class.getName(), "run", Probe.class.getName(),
+            "--jar", ProbeJar.write(dir.resolve("job.jar"), "first", "none").toUri().toString(),
+            "--input", Files.writeString(dir.resolve("in"), "defined\nlog\n").toString(), "--out", dir + "/out")
+            .redirectErrorStream(true).redirectOutput(dir.resolve("said").toFile()).start();
+        final int status = mr.waitFor();
+        final String said = Files.readString(dir.resolve("said"));
+        assertEquals(0, status, said);
+        assertEquals("defined here: true 1\nlogged 1\n", Files.readString(dir.resolve("out/mr-out-0")));
+        assertTrue(said.contains("""
+            INFO example.Probe: through SLF4J
+            WARNING jul: through the JDK
+            java.lang.IllegalStateException: with a cause
+            """), said);
+        assertFalse(said.contains("too fine") || said.contains("SLF4J("), said);
+        try (Stream<Path> left = Files.list(temporary)) {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    @Test
+    void givenAttemptsReachSparkEvenIfTheyAreTheDefault() {
+        assertEquals(Map.of(), sparkSettings(""));
+        assertEquals(Map.of("spark.task.maxFailures", "4"), sparkSettings(" --max-attempts 4"));
+    }
+
+    private static Map<String, String> sparkSettings(String options) {
+        return CommandLine.populateCommand(new RunCommand(), ("wc --input in --out out" + options).split(" "))
+            .engineSettings();
+    }
+}

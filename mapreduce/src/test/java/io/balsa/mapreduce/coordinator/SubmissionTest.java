@@ -1,0 +1,324 @@
+package io.balsa.mapreduce.coordinator;
+
+import static io.balsa.mapreduce.coordinator.Play.JOB;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.Texts;
+import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.data.JobFolder;
+import io.balsa.mapreduce.samples.WordCount;
+import io.balsa.mapreduce.task.InputSize;
+import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.mapreduce.task.Split;
+import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.AnswerCodec;
+import io.balsa.mapreduce.wire.AttemptId;
+import io.balsa.mapreduce.wire.Coordination;
+import io.balsa.mapreduce.wire.CoordinatorUnavailable;
+import io.balsa.mapreduce.wire.JobClient;
+import io.balsa.mapreduce.wire.Request;
+import io.balsa.mapreduce.wire.RequestCodec;
+import io.balsa.raft.spi.Levels;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which jobs a group takes, and in which format, by its level and its heap. */
+@Timeout(60)
+final class SubmissionTest {
+    private static final long HEAP = 48 << 20;
+    private static final int FILES = 200;
+
+    @TempDir
+    private Path dir;
+    private final Group group = new Group();
+    private final AtomicLong nowNs = new AtomicLong();
+    private final Coordinator coordinator =
+        new Coordinator(group, false, Coordinator.LEASE, () -> {}, nowNs::get, HEAP);
+
+    @BeforeEach
+    void writeInput() throws IOException {
+        Files.writeString(Files.createDirectory(dir.resolve("in")).resolve("a"), "x".repeat(FILES));
+    }
+
+    @AfterEach
+    void close() {
+        coordinator.start();
+        coordinator.close();
+    }
+
+    /** A job of 200 maps. */
+    private Job job(int reduces) {
+        return new WordCount().define(Map.of()).input(dir + "/in").splitBytes(1).reduces(reduces)
+            .output(dir.resolve("out"));
+    }
+
+    private JobClient client(Function<Request, Answer> service, Duration patience) {
+        return new JobClient(new Coordination() {
+            @Override
+            public CompletableFuture<Answer> ask(Request request) {
+                return CompletableFuture.completedFuture(AnswerCodec.decode(
+                    AnswerCodec.encode(service.apply(RequestCodec.decode(RequestCodec.encode(request))))));
+            }
+
+            @Override
+            public Duration patience() {
+                return patience;
+            }
+        });
+    }
+
+    private Answer ask(Request request) {
+        return coordinator.ask(request).join();
+    }
+
+    private Request.Submit submit(long id, Job job) {
+        client(this::ask, Duration.ZERO).submit(id, job.spec());
+        return group.jobs().find(id).orElseThrow().submit();
+    }
+
+    private void assertRefused(String why, long id, Job job) {
+        final String message = assertThrows(InvalidJobException.class, () -> submit(id, job)).getMessage();
+        assertTrue(message.contains(why) && message.lines().count() == 1, message);
+        assertTrue(group.jobs().find(id).isEmpty());
+    }
+
+    @Test
+    void theStateOfAPlannedJobIsLinearAndSurvivesASnapshot() throws IOException {
+        final Request.Submit submit = submit(JOB, job(10_000));
+        assertTrue(RequestCodec.encode(submit).length < 1000);
+        for (int map = 0; map < FILES; map++) {
+            final AttemptId id = Play.attemptOf(ask(new Request.Claim(Play.worker(1), 1 + map)));
+            assertEquals(Answer.Heard.STALE, ask(Play.doneBy(id, 2)), "a run for each reduce is the old format");
+            assertEquals(Answer.Heard.ACCEPTED, ask(Play.doneBy(id, 1)));
+        }
+        assertEquals(FILES,
+            assertInstanceOf(Answer.RunReduce.class, ask(new Request.Claim(Play.worker(2), 1))).runs().size());
+        assertEquals(new InputSize(1, FILES), client(this::ask, Duration.ZERO).look(JOB).input());
+
+        final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        JobsSnapshot.write(group.jobs(), snapshot);
+        assertTrue(snapshot.size() < 100 * FILES + 30 * 10_000, () -> snapshot.size() + " bytes");
+        assertEquals(group.jobs(), JobsSnapshot.read(new ByteArrayInputStream(snapshot.toByteArray())));
+    }
+
+    @Test
+    void aWorkerThatKnowsNoPlansCannotDecodeTheJobOfATask() {
+        submit(JOB, job(1));
+        final Answer.RunMap map = assertInstanceOf(Answer.RunMap.class, ask(new Request.Claim(Play.worker(1), 1)));
+        assertThrows(InvalidJobException.class, () -> JobSpec.decode(map.spec().bytes()));
+    }
+
+    @Test
+    void whatDoesNotFitBesideOtherJobsIsRefusedUntilThoseAreForgotten() throws IOException {
+        assertRefused("need 51 MiB of the coordinator's heap", 1, job(JobSpec.MAX_REDUCES));
+        assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
+        submit(1, job(20_000));
+        assertRefused("wait for other jobs", 2, job(20_000));
+        ask(new Request.Cancel(1));
+        coordinator.tick();
+        assertTrue(group.jobs().find(1).isPresent(), "its client may still ask how it ended");
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(21));
+        coordinator.tick();
+        assertTrue(group.jobs().find(1).isEmpty());
+        submit(2, job(20_000));
+    }
+
+    @Test
+    void jobsOnTheirWayIntoTheLogCount() {
+        group.holds = true;
+        final CompletableFuture<Answer> first = coordinator.ask(Play.submit(1, FILES, 2000, Play.RENEWED));
+        assertInstanceOf(Answer.Refused.class, ask(Play.submit(2, FILES, 2000, Play.RENEWED)));
+        group.held.forEach(Runnable::run);
+        assertEquals(Answer.Heard.ACCEPTED, first.join());
+    }
+
+    @Test
+    void levelTwoTakesJobsInTheOldFormatAndRefusesTheOthers() throws IOException {
+        group.level = Levels.MEMBERS;
+        final Request.Submit old = submit(1, job(2000));
+        assertTrue(old.spec().plan().isEmpty());
+        assertEquals(new Split(dir + "/in/a", 7, 8), old.splits().get(7));
+        assertEquals(new InputSize(1, FILES), client(this::ask, Duration.ZERO).look(1).input());
+
+        assertRefused("so run 'mr member upgrade', give fewer reduces", 2, job(2000));
+        assertRefused("mr member upgrade", 2, job(JobSpec.MAX_REDUCES));
+        assertRefused("mr member upgrade", 2, job(1).file(dir + "/in/a"));
+        Files.writeString(dir.resolve("in/a"), "x".repeat(60_000));
+        assertRefused("60000 splits, too many for one entry of the log, but the coordinators are below", 2, job(1));
+
+        ask(new Request.Cancel(1));
+        coordinator.tick();
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(21));
+        coordinator.tick();
+        assertTrue(group.jobs().find(1).isPresent(), "forgetting is an entry of level 3");
+    }
+
+    @Test
+    void onlyJobsThatNoOlderWorkerRunsKeepMarksInWords() {
+        assertEquals("true", submit(1, job(1)).spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
+        group.level = Levels.MEMBERS;
+        assertEquals("false", submit(2, job(1)).spec().decode().options().get(JobSpec.MARKS_IN_WORDS));
+    }
+
+    @Test
+    void aCoordinatorThatKnowsNoPlansGetsTheOldFormat() {
+        final Function<Request, Answer> old =
+            request -> !(request instanceof Request.Submit submit) || submit.spec().bytes()[0] == 1 ? ask(request)
+                : new Answer.Refused("a job is written in version 100, this program reads version 1; use the same "
+                    + "program everywhere");
+        client(old, Duration.ofSeconds(30)).submit(JOB, job(1).spec());
+        assertTrue(Files.notExists(dir.resolve("out")), "it would remove no plan");
+        assertEquals(FILES, group.jobs().find(JOB).orElseThrow().submit().splits().size());
+    }
+
+    @Test
+    void whatASubmitterMakesForAServiceTakesTheRightsOfItsParent() throws IOException {
+        Files.setAttribute(dir, "unix:mode", Integer.parseInt("1770", 8));
+        final JobSpec spec = job(1).file(dir + "/in/a").spec();
+        client(this::ask, Duration.ofSeconds(30)).submit(JOB, spec);
+        final Path submitted = JobFiles.submittedDir(spec, JOB);
+        final int checksum = group.jobs().find(JOB).orElseThrow().submit().spec().plan().orElseThrow().checksum();
+        assertEquals("1770 1770 770 770 750 640", modes(dir.resolve("out"), submitted.getParent(), submitted,
+            submitted.resolve("files"), submitted.resolve("files/a"), submitted.resolve(JobFiles.plan(checksum))));
+        assertTrue(Files.notExists(JobFiles.workDir(spec, JOB)), "the workers make it");
+        JobFolder.removeAtLast(spec, JOB);
+        assertTrue(Files.notExists(submitted));
+
+        submit(2, job(1));
+        assertEquals("700", modes(JobFiles.submittedDir(spec, 2)), "a run in one process stays private");
+    }
+
+    private static String modes(Path... paths) throws IOException {
+        final List<String> modes = new ArrayList<>();
+        for (final Path path : paths) {
+            modes.add(Integer.toOctalString((Integer) Files.getAttribute(path, "unix:mode") & 0xfff));
+        }
+        return String.join(" ", modes);
+    }
+
+    @Test
+    void aJobWithoutCopiesNamesTheJarsThatWereGiven() throws IOException {
+        final Path jar = dir.resolve("job.jar");
+        new JarOutputStream(Files.newOutputStream(jar), new Manifest()).close();
+        try (HeldJars held = HeldJars.of(List.of(jar.toString()))) {
+            final Job job = job(1).work(dir.resolve("in/a/work")).jar(held.paths().getFirst());
+            client(this::ask, Duration.ofSeconds(30)).submit(JOB, job.spec());
+        }
+        assertEquals(List.of(jar.toString()), group.jobs().find(JOB).orElseThrow().submit().spec().decode().jars());
+    }
+
+    @Test
+    void aSubmitterThatCannotWriteListsItsSplits() {
+        final Job job = job(1).work(dir.resolve("in/a/work")); // not even root can make it
+        final JobClient client = client(this::ask, Duration.ofSeconds(30));
+        client.submit(JOB, job.spec());
+        assertEquals(FILES, group.jobs().find(JOB).orElseThrow().submit().splits().size());
+        final String message = assertThrows(InvalidJobException.class,
+            () -> client.submit(2, job.file(dir + "/in/a").spec())).getMessage();
+        assertTrue(message.contains("cannot write in " + dir + "/in/a/work"), message);
+    }
+
+    @Test
+    void aSubmissionThatReachesNobodyLeavesNothing() {
+        final JobClient client = client(request -> {
+            throw new CoordinatorUnavailable("nobody answers");
+        }, Duration.ofSeconds(30));
+        assertThrows(CoordinatorUnavailable.class, () -> client.submit(JOB, job(1).spec()));
+        assertTrue(Files.notExists(dir.resolve("out")));
+    }
+
+    @Test
+    void aSubmissionToANewGroupWaitsForItsLevel() {
+        group.level = Levels.FIRST;
+        assertRefused("until all their founders have met", JOB, job(1).file(dir + "/in/a"));
+        final AtomicInteger asked = new AtomicInteger();
+        client(request -> {
+            group.level = asked.incrementAndGet() < 4 ? Levels.FIRST : Levels.PACKED_JOBS;
+            return ask(request);
+        }, Duration.ofSeconds(30)).submit(JOB, job(1).spec());
+        assertTrue(group.jobs().find(JOB).orElseThrow().submit().spec().isIndexed());
+    }
+
+    @Test
+    void inputsThatAShellHasExpandedStayOutOfTheLog() {
+        final Job job = job(1);
+        for (int i = 0; i < 500; i++) {
+            job.input(dir + "/in/a");
+        }
+        assertTrue(RequestCodec.encode(submit(JOB, job)).length < 1000);
+    }
+
+    /** A replica at a level that the test sets. */
+    private static final class Group implements Replica {
+        private final SingleReplica replica = new SingleReplica();
+        private final List<Runnable> held = new ArrayList<>();
+        private volatile int level = Levels.PACKED_JOBS;
+        private volatile boolean holds;
+
+        @Override
+        public void propose(Request.Command command, Consumer<Answer> then) {
+            if (holds) {
+                held.add(() -> replica.propose(command, then));
+            } else {
+                replica.propose((Request.Command) RequestCodec.decode(RequestCodec.encode(command)), then);
+            }
+        }
+
+        @Override
+        public Jobs jobs() {
+            return replica.jobs();
+        }
+
+        @Override
+        public Leadership leadership() {
+            return replica.leadership();
+        }
+
+        @Override
+        public int level() {
+            return level;
+        }
+
+        @Override
+        public boolean mayRise() {
+            return level == Levels.FIRST;
+        }
+
+        @Override
+        public boolean isAlone() {
+            return true;
+        }
+
+        @Override
+        public void close() {
+            replica.close();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.balsa.mapreduce.streaming;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.aeron.ClusterKey;
+import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.JobFailedException;
+import io.balsa.mapreduce.JobResult;
+import io.balsa.mapreduce.MapReduce;
+import io.balsa.mapreduce.TaskThreads;
+import io.balsa.mapreduce.cli.Main;
+import io.balsa.mapreduce.data.Tasks;
+import io.balsa.mapreduce.task.ReduceTask;
+import io.balsa.mapreduce.task.TaskControl;
+import io.balsa.mapreduce.task.TaskFailed;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** However a task ends, the processes of its command end too, and its working folder is removed. */
+@Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
+final class ProcessTreeTest {
+    /** Starts an orphan, a child and a child in another session, all deaf to SIGTERM, and lists them in a file. */
+    private static final String FAMILY = """
+        trap '' TERM
+        { pwd; echo $$; (sleep 600 >&2 & echo $!); sleep 600 >&2 & echo $!; setsid sleep 600 >&2 & echo $!; } >list
+        mv list "$list"
+        wait
+        """;
+
+    @TempDir
+    private Path dir;
+
+    @BeforeAll
+    static void needsLinux() throws Exception {
+        assumeTrue(Files.isDirectory(Path.of("/proc/self")), "this system has no /proc");
+        StreamingTest.assumeProgram("setsid");
+        StreamingTest.assumeProgram("pgrep");
+    }
+
+    private Job job(String mapper) throws IOException {
+        return Job.named("test").mapperCommand(mapper).reducerCommand("cat").maxAttempts(1)
+            .option("list", dir + "/list").input(Files.writeString(dir.resolve("in"), "a\n").toString())
+            .output(dir.resolve("out"));
+    }
+
+    private List<String> awaitList() throws Exception {
+        while (!Files.exists(dir.resolve("list")) || Files.size(dir.resolve("list")) == 0) {
+            Thread.sleep(10);
+        }
+        return Files.readAllLines(dir.resolve("list"));
+    }
+
+    private void awaitNothingLeft() throws Exception {
+        final List<String> list = awaitList();
+        assertTrue(list.size() > 1, list::toString);
+        while (Files.exists(Path.of(list.getFirst())) || list.stream().skip(1).anyMatch(ProcessTreeTest::runs)) {
+            Thread.sleep(10);
+        }
+    }
+
+    /** A container's first process may leave a dead orphan unreaped, which the JDK takes for alive. */
+    private static boolean runs(String pid) {
+        try {
+            return !Files.readString(Path.of("/proc", pid, "stat")).contains(") Z ");
+        } catch (final IOException gone) {
+            return false;
+        }
+    }
+
+    @Test
+    void whenTheCommandExits() throws Exception {
+        MapReduce.run(job("sleep 600 & { pwd; echo $!; } >\"$list\""));
+        awaitNothingLeft();
+    }
+
+    @Test
+    void whenItTimesOut() throws Exception {
+        final Job job = job("echo waiting >&2\n" + FAMILY).taskTimeout(2, TimeUnit.SECONDS);
+        assertTimedOut(assertThrows(JobFailedException.class, () -> MapReduce.run(job)).getCause());
+    }
+
+    /** As on Spark. */
+    @Test
+    void whenItTimesOutAndNobodyWatchesItsTask() throws Exception {
+        final Job job = job("cat").reducerCommand("echo waiting >&2\n" + FAMILY).taskTimeout(2, TimeUnit.SECONDS);
+        final ReduceTask task = new ReduceTask(1, 0, 0, List.of(), job.spec());
+        assertTimedOut(assertThrows(TaskFailed.class, () -> new Tasks().runReduce(task, TaskControl.ALONE)));
+    }
+
+    private void assertTimedOut(Throwable failure) throws Exception {
+        assertTrue(failure.getMessage().contains("for 2 s; let the command write reporter:status:"), failure::toString);
+        assertEquals("The command's last lines on stderr:\n\twaiting", ((TaskFailed) failure).details());
+        awaitNothingLeft();
+    }
+
+    @Test
+    void butAStatusIsProgress() throws Exception {
+        final JobResult result = MapReduce.run(job("for i in $(seq 25); do echo reporter:status:$i >&2; sleep 0.1; "
+            + "done; cat").taskTimeout(2, TimeUnit.SECONDS));
+        assertEquals("a\t\n", Files.readString(result.outputs().getFirst()));
+    }
+
+    @Test
+    void whenTheJobIsCancelled() throws Exception {
+        final Job job = job(FAMILY);
+        final Thread caller = Thread.currentThread();
+        final FutureTask<Void> cancel = new FutureTask<>(() -> {
+            awaitList();
+            caller.interrupt();
+            return null;
+        });
+        Thread.ofPlatform().daemon().start(cancel);
+        assertThrows(InterruptedException.class, () -> MapReduce.run(job, TaskThreads.virtual(1)));
+        cancel.get();
+        awaitNothingLeft();
+    }
+
+    @Test
+    void whenItsBackupWins() throws Exception {
+        final Job job = job("read line; if [ $line = a ] && mkdir \"$list.first\"; then\n" + FAMILY + "fi\necho $line")
+            .splitBytes(2).backups();
+        Files.writeString(dir.resolve("in"), "a\nb\nc\n");
+        assertEquals("a\t\nb\t\nc\t\n", Files.readString(MapReduce.run(job, TaskThreads.virtual(2)).outputs().get(0)));
+        awaitNothingLeft();
+    }
+
+    @Test
+    void aCommandNeverBeginsIfItsWorkerDiesWhileStartingIt() throws Exception {
+        final Process shell = Warden.command("touch begun").directory(dir.toFile()).start();
+        shell.getOutputStream().close();
+        shell.waitFor();
+        assertFalse(Files.exists(dir.resolve("begun")));
+    }
+
+    @Test
+    void whenTheWorkerIsKilled() throws Exception {
+        final ProcessBuilder builder = new ProcessBuilder(System.getProperty("java.home") + "/bin/java",
+            "-XX:TieredStopAtLevel=1", "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+            "-cp", System.getProperty("java.class.path"), Main.class.getName(), "run",
+            "--mapper", "env >\"$list.env\"\n" + FAMILY, "-D", "list=" + dir + "/list",
+            "--input", Files.writeString(dir.resolve("in"), "a\n").toString(), "--out", dir + "/out")
+            .redirectErrorStream(true).redirectOutput(dir.resolve("said").toFile());
+        ClusterKey.generate().exportTo(builder.environment());
+        final Process mr = builder.start();
+        try {
+            awaitList();
+        } finally {
+            mr.destroyForcibly().waitFor();
+        }
+        awaitNothingLeft();
+        assertFalse(Files.readString(dir.resolve("list.env")).contains(ClusterKey.VARIABLE));
+    }
+}

@@ -1,0 +1,22 @@
+package io.balsa.aeron;
+
+import io.balsa.raft.spi.GuardedLogger;
+
+/** Starts a transport's short-lived threads, and logs its warnings, under the name of its member. */
+record TransportThreads(String name) {
+    static final TransportThreads UNNAMED = new TransportThreads("balsa");
+
+    void start(String job, Runnable task) {
+        Thread.ofPlatform().daemon().name(name + "-" + job).start(task);
+    }
+
+    /** Warns on a thread of its own: the loop must not wait for a log file. */
+    void warn(String message) {
+        start("warning", () -> warnHere(message));
+    }
+
+    void warnHere(String message) {
+        GuardedLogger.of(AeronTransport.class)
+            .log(System.Logger.Level.WARNING, equals(UNNAMED) ? message : name + ": " + message);
+    }
+}

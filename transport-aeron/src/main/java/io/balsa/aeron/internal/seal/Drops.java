@@ -1,0 +1,63 @@
+package io.balsa.aeron.internal.seal;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+import io.balsa.aeron.SealStatus;
+
+/** Counts dropped datagrams, and logs each reason once for each host. One thread counts, any thread reads. */
+final class Drops {
+    /** Source addresses can be forged, so they must not decide how long the log grows. */
+    static final int HOSTS_LOGGED = 16;
+
+    private final String key;
+    private final Consumer<String> operator;
+    private final Map<DropReason, AtomicLong> counts = new EnumMap<>(DropReason.class);
+    private final Map<DropReason, Set<InetAddress>> logged = new EnumMap<>(DropReason.class);
+
+    Drops(String key, Consumer<String> operator) {
+        this.key = key;
+        this.operator = operator;
+        for (final DropReason reason : DropReason.values()) {
+            counts.put(reason, new AtomicLong());
+            logged.put(reason, new HashSet<>());
+        }
+    }
+
+    void add(DropReason reason, InetSocketAddress source) {
+        counts.get(reason).incrementAndGet();
+        final Set<InetAddress> hosts = logged.get(reason);
+        if (hosts.size() < HOSTS_LOGGED && hosts.add(source.getAddress())) {
+            advice(reason).ifPresent(advice -> operator.accept("datagrams from " + source.getAddress().getHostAddress()
+                + " port " + source.getPort() + " are dropped, and counted in the status: " + advice));
+        }
+    }
+
+    SealStatus status() {
+        return new SealStatus(key, count(DropReason.UNSEALED), count(DropReason.WRONG_KEY), count(DropReason.DAMAGED),
+            count(DropReason.STALE), count(DropReason.MISDIRECTED));
+    }
+
+    private long count(DropReason reason) {
+        return counts.get(reason).get();
+    }
+
+    private Optional<String> advice(DropReason reason) {
+        return switch (reason) {
+            case UNSEALED -> Optional.of("the sender uses no cluster key. If it belongs here, give it the key");
+            case WRONG_KEY -> Optional.of("the sender uses a cluster key that this process lacks (here: " + key
+                + "). If it belongs here, give both the same key");
+            case DAMAGED -> Optional.of("they were cut, altered or forged. Check the network from that host");
+            case MISDIRECTED -> Optional.of("another node or cluster than the expected one answers there. Check the "
+                + "members' ids and addresses, and the cluster's name");
+            case STALE -> Optional.empty(); // every restart causes some
+        };
+    }
+}

@@ -1,0 +1,59 @@
+package io.balsa.aeron.internal.seal;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Defines the datagrams of a process that has a cluster key. Numbers are big-endian.
+ *
+ * <pre>
+ *  0            4          7      8
+ *  | session id | BA FF FF | kind | counter (8) | Aeron's datagram, encrypted | tag (16)     DATA, REPLY
+ *  | session id | BA FF FF | kind | see {@link Handshake}                            HELLO, CHALLENGE, CONFIRM
+ * </pre>
+ *
+ * <p>Byte 4 of Aeron's own datagrams is its version, 0. So the two forms are told apart, and Aeron discards this one.
+ */
+final class Envelope {
+    static final int UNSEALED = -1;
+    static final int HELLO = 1;
+    static final int CHALLENGE = 2;
+    static final int CONFIRM = 3;
+    /** From the sending socket of a publication to a listening port. */
+    static final int DATA = 4;
+    /** The way back: flow control, and requests to send again. */
+    static final int REPLY = 5;
+
+    static final int PREFIX = 8;
+    static final int HEADER = PREFIX + Long.BYTES;
+    static final int TAG = 16;
+    static final int OVERHEAD = HEADER + TAG;
+    /** No UDP datagram is longer. */
+    static final int MAX_LENGTH = 1 << 16;
+
+    private static final int MARK = 0xBAFFFF00;
+    private static final int KIND_BITS = 0xFF;
+
+    private Envelope() {
+    }
+
+    static ByteBuffer putPrefix(ByteBuffer out, int session, int kind) {
+        return out.putInt(session).putInt(MARK | kind);
+    }
+
+    /** Returns the kind that a received datagram claims, or {@link #UNSEALED}. */
+    static int kind(ByteBuffer received) {
+        if (received.position() < PREFIX) {
+            return UNSEALED;
+        }
+        final int word = received.getInt(Integer.BYTES);
+        return (word & ~KIND_BITS) == MARK ? word & KIND_BITS : UNSEALED;
+    }
+
+    static int session(ByteBuffer received) {
+        return received.getInt(0);
+    }
+
+    static long counter(ByteBuffer received) {
+        return received.getLong(PREFIX);
+    }
+}

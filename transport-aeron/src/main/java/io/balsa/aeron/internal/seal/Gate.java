@@ -1,0 +1,45 @@
+package io.balsa.aeron.internal.seal;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+
+/** Stands between one socket and Aeron's driver, and sees every datagram in both directions. Driver's thread only. */
+public interface Gate {
+    /**
+     * Sends the remaining bytes. They may be lost here as on a network, which Aeron repairs.
+     *
+     * @return their number, or 0 when the socket did not take them
+     */
+    int send(ByteBuffer datagram, InetSocketAddress to);
+
+    /**
+     * Decides on a received datagram, which lies between 0 and the buffer's position.
+     *
+     * @return whether the buffer now holds, in the same way, a datagram for Aeron
+     */
+    boolean admit(ByteBuffer received, InetSocketAddress from);
+
+    /** Writes to the socket. */
+    @FunctionalInterface
+    interface Wire {
+        /** Returns the number of bytes written: all that remain, or 0. */
+        int write(ByteBuffer datagram, InetSocketAddress to);
+    }
+
+    /** Passes Aeron's datagrams as they are, and reports senders that use a key. */
+    record Unsealed(Wire wire, Drops drops) implements Gate {
+        @Override
+        public int send(ByteBuffer datagram, InetSocketAddress to) {
+            return wire.write(datagram, to);
+        }
+
+        @Override
+        public boolean admit(ByteBuffer received, InetSocketAddress from) {
+            if (Envelope.kind(received) == Envelope.UNSEALED) {
+                return true;
+            }
+            drops.add(DropReason.WRONG_KEY, from);
+            return false;
+        }
+    }
+}

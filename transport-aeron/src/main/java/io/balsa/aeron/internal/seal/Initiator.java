@@ -1,0 +1,139 @@
+package io.balsa.aeron.internal.seal;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Seals what one socket sends to one listening port. It begins a {@link Handshake} when it has no session, when the
+ * port is silent, and when the key is half used; the former session serves until the next one is answered. Aeron's
+ * heartbeats drive it, so it has no timer.
+ */
+final class Initiator implements Gate {
+    /** Shorter than the 100 ms between Aeron's heartbeats, so that each of them repeats an unanswered message. */
+    static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Aeron answers every 50 ms. A port that is silent for this long may have lost the session in a restart. */
+    static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** As long as Aeron itself waits for an answer. */
+    static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** One for each stream that shares a socket. */
+    private static final int HELD = 2;
+
+    private final SealContext context;
+    private final HandshakeKey key;
+    private final Wire wire;
+    private final Predicate<PortName> isExpected;
+    /** Aeron keeps a socket for a while after its peer has moved or was forgotten. */
+    private final BooleanSupplier isInUse;
+    /** The last datagrams that found no session: Aeron would repeat them only after 100 ms. */
+    private final ArrayDeque<ByteBuffer> held = new ArrayDeque<>();
+    /** Waits for its challenge; or null. */
+    private Handshake hello;
+    /** Waits for its first reply; or null. */
+    private Session next;
+    /** Null until the first handshake is complete. */
+    private Session current;
+    private long confirmedNs;
+    private long retryNs;
+    private boolean awaitsReply;
+    private long awaitedSinceNs;
+
+    Initiator(SealContext context, Wire wire, Predicate<PortName> isExpected, BooleanSupplier isInUse) {
+        this.context = context;
+        this.wire = wire;
+        this.isExpected = isExpected;
+        this.isInUse = isInUse;
+        key = context.keys().getFirst();
+        retryNs = context.clock().nanoTime();
+    }
+
+    @Override
+    public int send(ByteBuffer datagram, InetSocketAddress to) {
+        final long nowNs = context.clock().nanoTime();
+        final int length = datagram.remaining();
+        if (!awaitsReply) {
+            awaitsReply = true;
+            awaitedSinceNs = nowNs;
+        }
+        final boolean needsSession = current == null || current.needsRenewal() || nowNs - awaitedSinceNs >= SILENCE_NS;
+        if (needsSession && nowNs - retryNs >= 0) {
+            shakeHands(to, nowNs);
+        }
+        if (current != null && current.canSeal()) {
+            return wire.write(current.seal(datagram), to) > 0 ? length : 0;
+        }
+        if (held.size() == HELD) {
+            held.remove();
+        }
+        held.add(ByteBuffer.allocate(length).put(datagram).flip());
+        return length;
+    }
+
+    @Override
+    public boolean admit(ByteBuffer received, InetSocketAddress from) {
+        switch (Envelope.kind(received)) {
+            case Envelope.REPLY -> {
+                return onReply(received, from);
+            }
+            case Envelope.CHALLENGE -> onChallenge(received, from);
+            case Envelope.UNSEALED -> context.drops().add(DropReason.UNSEALED, from);
+            default -> context.drops().add(DropReason.DAMAGED, from);
+        }
+        return false;
+    }
+
+    private void shakeHands(InetSocketAddress to, long nowNs) {
+        retryNs = nowNs + RETRY_NS;
+        if (next != null && nowNs - confirmedNs < CONFIRM_TIMEOUT_NS) {
+            wire.write(key.sign(next.handshake(), Envelope.CONFIRM), to);
+            return;
+        }
+        if (hello == null) {
+            hello = Handshake.begin(context.random());
+        }
+        wire.write(key.sign(hello, Envelope.HELLO), to);
+    }
+
+    private void onChallenge(ByteBuffer received, InetSocketAddress from) {
+        if (!key.hasSigned(received)) {
+            context.drops().add(DropReason.DAMAGED, from);
+            return;
+        }
+        final Handshake challenge = Handshake.read(received);
+        if (hello == null || !hello.initiator().equals(challenge.initiator())) {
+            context.drops().add(DropReason.STALE, from);
+        } else if (!isExpected.test(challenge.port())) {
+            context.drops().add(isInUse.getAsBoolean() ? DropReason.MISDIRECTED : DropReason.STALE, from);
+        } else {
+            hello = null; // a second session from the same challenge would repeat keys and nonces
+            next = context.newSession(key, challenge, Envelope.DATA);
+            confirmedNs = context.clock().nanoTime();
+            shakeHands(from, confirmedNs);
+        }
+    }
+
+    private boolean onReply(ByteBuffer received, InetSocketAddress from) {
+        final int id = Envelope.session(received);
+        final boolean isFirst = next != null && next.handshake().session() == id;
+        final Session session = isFirst ? next : current;
+        if (session == null || session.handshake().session() != id) {
+            context.drops().add(DropReason.STALE, from);
+            return false;
+        }
+        if (!context.open(session, received, from)) {
+            return false;
+        }
+        awaitsReply = false;
+        if (isFirst) {
+            current = session;
+            next = null;
+            while (!held.isEmpty()) {
+                wire.write(current.seal(held.remove()), from);
+            }
+        }
+        return received.position() > 0;
+    }
+}

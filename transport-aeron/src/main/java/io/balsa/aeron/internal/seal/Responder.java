@@ -1,0 +1,147 @@
+package io.balsa.aeron.internal.seal;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import org.agrona.collections.Int2ObjectHashMap;
+
+/**
+ * Opens what a listening port receives, and seals Aeron's replies. It keeps state only for a sender that has answered a
+ * fresh challenge with the key, so that neither strangers nor recordings take memory.
+ */
+final class Responder implements Gate {
+    static final long CHALLENGE_LIFE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** A session outlives its challenge: otherwise a repeated CONFIRM would open it again, with counters at zero. */
+    static final long IDLE_NS = 2 * CHALLENGE_LIFE_NS;
+    private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final SealContext context;
+    private final Wire wire;
+    /** Carries challenges, and must keep its failures to itself: a recorded HELLO can name any source. */
+    private final Wire quietWire;
+    private final PortName name;
+    private final boolean acceptsUnsealed;
+    private final Handshake.Nonce incarnation;
+    private final long openedNs;
+    private final Int2ObjectHashMap<Sender> bySession = new Int2ObjectHashMap<>();
+    /** The newest session of each socket, which carries the replies. */
+    private final Map<InetSocketAddress, Sender> byAddress = new HashMap<>();
+    private long sweptNs;
+
+    private static final class Sender {
+        final Session session;
+        final InetSocketAddress address;
+        long heardNs;
+
+        Sender(Session session, InetSocketAddress address, long heardNs) {
+            this.session = session;
+            this.address = address;
+            this.heardNs = heardNs;
+        }
+    }
+
+    Responder(SealContext context, Wire wire, Wire quietWire, PortName name, boolean acceptsUnsealed) {
+        this.context = context;
+        this.wire = wire;
+        this.quietWire = quietWire;
+        this.name = name;
+        this.acceptsUnsealed = acceptsUnsealed;
+        incarnation = Handshake.Nonce.draw(context.random());
+        openedNs = context.clock().nanoTime();
+    }
+
+    @Override
+    public int send(ByteBuffer datagram, InetSocketAddress to) {
+        final Sender sender = byAddress.get(to);
+        if (sender != null) {
+            return reply(sender, datagram);
+        }
+        return acceptsUnsealed ? wire.write(datagram, to) : datagram.remaining();
+    }
+
+    @Override
+    public boolean admit(ByteBuffer received, InetSocketAddress from) {
+        final long nowNs = context.clock().nanoTime() - openedNs;
+        if (nowNs - sweptNs >= SWEEP_NS) {
+            sweptNs = nowNs;
+            bySession.values().removeIf(sender -> nowNs - sender.heardNs > IDLE_NS);
+            byAddress.values().removeIf(sender -> nowNs - sender.heardNs > IDLE_NS);
+        }
+        switch (Envelope.kind(received)) {
+            case Envelope.DATA -> {
+                return onData(received, from, nowNs);
+            }
+            case Envelope.UNSEALED -> {
+                if (acceptsUnsealed) {
+                    return true;
+                }
+                context.drops().add(DropReason.UNSEALED, from);
+            }
+            case Envelope.HELLO, Envelope.CONFIRM -> onHandshake(received, from, nowNs);
+            default -> context.drops().add(DropReason.DAMAGED, from);
+        }
+        return false;
+    }
+
+    int sessions() {
+        return bySession.size();
+    }
+
+    private boolean onData(ByteBuffer received, InetSocketAddress from, long nowNs) {
+        final Sender sender = bySession.get(Envelope.session(received));
+        if (sender == null || !sender.address.equals(from)) {
+            context.drops().add(DropReason.STALE, from);
+            return false;
+        }
+        if (!context.open(sender.session, received, from)) {
+            return false;
+        }
+        sender.heardNs = nowNs;
+        return true;
+    }
+
+    private void onHandshake(ByteBuffer received, InetSocketAddress from, long nowNs) {
+        for (final HandshakeKey key : context.keys()) {
+            if (key.hasSigned(received)) {
+                final Handshake handshake = Handshake.read(received);
+                if (Envelope.kind(received) == Envelope.HELLO) {
+                    final Handshake challenge = new Handshake(handshake.session(), handshake.initiator(),
+                        incarnation.boundTo(from), nowNs, name);
+                    quietWire.write(key.sign(challenge, Envelope.CHALLENGE), from);
+                } else {
+                    onConfirm(key, handshake, from, nowNs);
+                }
+                return;
+            }
+        }
+        context.drops().add(received.position() == Handshake.LENGTH ? DropReason.WRONG_KEY : DropReason.DAMAGED, from);
+    }
+
+    private void onConfirm(HandshakeKey key, Handshake handshake, InetSocketAddress from, long nowNs) {
+        if (!handshake.responder().equals(incarnation.boundTo(from))
+            || nowNs - handshake.issuedNs() > CHALLENGE_LIFE_NS) {
+            context.drops().add(DropReason.STALE, from);
+            return;
+        }
+        if (!bySession.containsKey(handshake.session())) {
+            final Sender added = new Sender(context.newSession(key, handshake, Envelope.REPLY), from, nowNs);
+            bySession.put(handshake.session(), added);
+            byAddress.put(from, added);
+        }
+        final Sender sender = bySession.get(handshake.session());
+        if (sender.address.equals(from) && sender.session.handshake().equals(handshake)) {
+            reply(sender, ByteBuffer.allocate(0)); // also a second time: the first reply may be lost
+        } else { // two senders drew one id, and the later one will draw again
+            context.drops().add(DropReason.STALE, from);
+        }
+    }
+
+    /** With its key used up this end falls silent, and the silence makes the initiator begin another session. */
+    private int reply(Sender sender, ByteBuffer datagram) {
+        final int length = datagram.remaining();
+        return sender.session.canSeal() && wire.write(sender.session.seal(datagram), sender.address) > 0 ? length : 0;
+    }
+}

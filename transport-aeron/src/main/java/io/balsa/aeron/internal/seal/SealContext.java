@@ -1,0 +1,40 @@
+package io.balsa.aeron.internal.seal;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Holds what the sealed sockets of one media driver share.
+ *
+ * @param keys      the accepted ones; an initiator uses the first
+ * @param random    must be unpredictable
+ * @param keyBudget see {@link Session#KEY_BUDGET}
+ */
+record SealContext(List<HandshakeKey> keys, Drops drops, NanoClock clock, RandomGenerator random,
+                   Session.Scratch scratch, long keyBudget) {
+    Session newSession(HandshakeKey key, Handshake handshake, int sends) {
+        return new Session(key, handshake, sends, scratch, keyBudget);
+    }
+
+    /** Opens a datagram in its place, or counts why that failed. */
+    boolean open(Session session, ByteBuffer received, InetSocketAddress from) {
+        final Optional<DropReason> refusal = session.open(received);
+        if (refusal.isPresent()) {
+            drops.add(refusal.get(), from);
+        }
+        return refusal.isEmpty();
+    }
+
+    /** Loads the JDK's cryptography, which takes longer than a running loop may pause. */
+    void warmUp() {
+        final Handshake handshake = Handshake.begin(random);
+        final ByteBuffer sealed = newSession(keys.getFirst(), handshake, Envelope.DATA).seal(ByteBuffer.allocate(1));
+        newSession(keys.getFirst(), handshake, Envelope.REPLY)
+            .open(ByteBuffer.allocate(sealed.remaining()).put(sealed));
+    }
+}

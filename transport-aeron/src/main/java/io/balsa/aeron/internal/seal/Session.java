@@ -1,0 +1,138 @@
+package io.balsa.aeron.internal.seal;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.GCMParameterSpec;
+
+/**
+ * Seals and opens the datagrams between two sockets with AES-256-GCM. Each direction has its own key, and the nonce is
+ * a counter that grows with every encryption, whether or not the socket takes the result. For one thread.
+ */
+final class Session {
+    /**
+     * Bytes that one key seals at most; it is renewed at half of that. With {@link #LEAST_CHARGE} these are 2^24
+     * datagrams. Both are below what TLS 1.3 allows a key of AES-GCM.
+     */
+    static final long KEY_BUDGET = 1L << 36;
+    static final int LEAST_CHARGE = 1 << 12;
+    /** Of the budget; so a key is tried on 2^32 forged datagrams at most. */
+    static final int BYTES_PER_FAILED_TAG = 16;
+    /** A datagram may be overtaken by fewer than this many others. A power of two. */
+    static final int WINDOW = 256;
+    private static final int NONCE_BYTES = 12;
+
+    private final Handshake handshake;
+    private final int sends;
+    private final SecretKey sealingKey;
+    private final SecretKey openingKey;
+    private final Cipher sealer = newCipher();
+    private final Cipher opener = newCipher();
+    private final ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
+    /** The highest counter accepted in each residue class. Counters begin at 1. */
+    private final long[] accepted = new long[WINDOW];
+    private final byte[] plain;
+    private final byte[] sealed;
+    private final ByteBuffer outgoing;
+    private final long budget;
+    private long counter;
+    private long spent;
+    private long failedTags;
+
+    /** Holds one datagram in both forms during a call. The sessions of one thread share it. */
+    static final class Scratch {
+        private final byte[] plain = new byte[Envelope.MAX_LENGTH];
+        private final byte[] sealed = new byte[Envelope.MAX_LENGTH];
+    }
+
+    /** Opens the end that sends {@link Envelope#DATA}, or the end that sends {@link Envelope#REPLY}. */
+    Session(HandshakeKey key, Handshake handshake, int sends, Scratch scratch, long budget) {
+        this.handshake = handshake;
+        this.sends = sends;
+        this.budget = budget;
+        plain = scratch.plain;
+        sealed = scratch.sealed;
+        outgoing = ByteBuffer.wrap(sealed);
+        sealingKey = key.sessionKey(handshake, sends);
+        openingKey = key.sessionKey(handshake, sends == Envelope.DATA ? Envelope.REPLY : Envelope.DATA);
+    }
+
+    Handshake handshake() {
+        return handshake;
+    }
+
+    boolean needsRenewal() {
+        return spent >= budget / 2;
+    }
+
+    boolean canSeal() {
+        return spent + Envelope.MAX_LENGTH <= budget && !isGivenUp();
+    }
+
+    /** Each try at a tag helps a forger a little. This end then falls silent, which makes the initiator begin anew. */
+    private boolean isGivenUp() {
+        return failedTags >= budget / BYTES_PER_FAILED_TAG;
+    }
+
+    /** Seals the remaining bytes. The result is valid until the next use of the scratch. */
+    ByteBuffer seal(ByteBuffer datagram) {
+        final int length = datagram.remaining();
+        datagram.get(plain, 0, length);
+        spent += Math.max(length, LEAST_CHARGE);
+        Envelope.putPrefix(outgoing.clear(), handshake.session(), sends).putLong(++counter);
+        try {
+            begin(sealer, Cipher.ENCRYPT_MODE, sealingKey, counter);
+            sealer.doFinal(plain, 0, length, sealed, Envelope.HEADER);
+        } catch (GeneralSecurityException e) {
+            throw unusable(e);
+        }
+        return outgoing.position(0).limit(length + Envelope.OVERHEAD);
+    }
+
+    /** Replaces a received datagram with its content, or returns why it is refused. */
+    Optional<DropReason> open(ByteBuffer received) {
+        final int length = received.position();
+        if (length < Envelope.OVERHEAD || isGivenUp()) {
+            return Optional.of(DropReason.DAMAGED);
+        }
+        final long number = Envelope.counter(received);
+        final int slot = (int) (number & (WINDOW - 1));
+        if (number <= accepted[slot]) {
+            return Optional.of(DropReason.STALE);
+        }
+        received.get(0, sealed, 0, length);
+        try {
+            begin(opener, Cipher.DECRYPT_MODE, openingKey, number);
+            opener.doFinal(sealed, Envelope.HEADER, length - Envelope.HEADER, plain, 0);
+        } catch (AEADBadTagException e) {
+            failedTags++;
+            return Optional.of(DropReason.DAMAGED);
+        } catch (GeneralSecurityException e) {
+            throw unusable(e);
+        }
+        accepted[slot] = number;
+        received.clear().put(plain, 0, length - Envelope.OVERHEAD);
+        return Optional.empty();
+    }
+
+    private void begin(Cipher cipher, int mode, SecretKey key, long number) throws GeneralSecurityException {
+        nonce.putLong(NONCE_BYTES - Long.BYTES, number);
+        cipher.init(mode, key, new GCMParameterSpec(Envelope.TAG * Byte.SIZE, nonce.array()));
+        cipher.updateAAD(sealed, 0, Envelope.HEADER);
+    }
+
+    private static Cipher newCipher() {
+        try {
+            return Cipher.getInstance("AES/GCM/NoPadding");
+        } catch (GeneralSecurityException e) {
+            throw unusable(e);
+        }
+    }
+
+    private static IllegalStateException unusable(GeneralSecurityException cause) {
+        return new IllegalStateException("AES-256-GCM fails in this JVM; check its security providers", cause);
+    }
+}
