@@ -32,8 +32,14 @@ public final class Levels {
     public static final int HASH_VERSIONS = 4;
     /** Typed values in a form that keeps every component, whatever its annotations. */
     public static final int EXACT_RECORDS = 4;
+    /** Commands that are applied in the order of their stream. */
+    public static final int ORDERED_COMMANDS = 5;
+    /** The record of entries without effect, which the feed needs. */
+    public static final int FEED = 5;
+    /** Priorities and the lease's length in the membership. */
+    public static final int LEADER_POLICY = 5;
 
-    private static final int NEWEST = MONOTONIC_TIME;
+    private static final int NEWEST = ORDERED_COMMANDS;
 
     private Levels() {
     }
