@@ -50,7 +50,8 @@ public final class Changes {
     /** How many callers of this node have no outcome yet. */
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile boolean refusing;
-    private long turn = ANY_TURN + 1;
+    /** Written by the loop alone. */
+    private volatile long turn = ANY_TURN + 1;
 
     private static final class Asked {
         private final Change change;
@@ -60,6 +61,8 @@ public final class Changes {
         private boolean begun;
         /** The round that must confirm this leader before it says that nothing is left to do; 0 before. */
         private long ticket;
+        /** What a remote sender saw; null for all other callers. */
+        private ChangeFence fence;
 
         private Asked(Change change, long turn) {
             this.change = change;
@@ -82,8 +85,14 @@ public final class Changes {
 
     /** Any thread; the future completes on the loop, or at once when the node is closed. */
     public CompletableFuture<ChangeOutcome> ask(Change change) {
+        return ask(change, null);
+    }
+
+    /** As {@link #ask(Change)}; with a fence it is not passed on, and begins only while the fence holds. */
+    public CompletableFuture<ChangeOutcome> ask(Change change, ChangeFence fence) {
         Objects.requireNonNull(ChangeFields.of(change).address(), "address"); // here, or it would stop the loop
         final Asked one = new Asked(change, ANY_TURN);
+        one.fence = fence;
         unanswered.incrementAndGet(); // first, so that a stop either refuses this change or waits for it
         final CompletableFuture<?> unused = one.outcome.whenComplete((answer, thrown) -> unanswered.decrementAndGet());
         if (refusing) {
@@ -109,8 +118,8 @@ public final class Changes {
             .anyMatch(id -> Arrays.stream(voters).noneMatch(voter -> voter == id));
     }
 
-    /** Returns a number that rises whenever this node, as leader, begins or answers a change. */
-    long turn() {
+    /** Returns a number that rises whenever this node, as leader, begins or answers a change. Any thread. */
+    public long turn() {
         return turn;
     }
 
@@ -152,6 +161,8 @@ public final class Changes {
     private void passOn(Asked one) {
         if (one.begun || one.turn != ANY_TURN) {
             one.outcome.complete(new ChangeOutcome.Unknown(Outcome.Cause.LEADERSHIP_LOST));
+        } else if (one.fence != null) {
+            one.outcome.complete(new ChangeOutcome.NotLeader(core.leaderId()));
         } else {
             forwarded.ask(one.change, one.outcome);
         }
@@ -165,7 +176,7 @@ public final class Changes {
         }
         final boolean answered = look(one, nowNs);
         if (answered || one.begun != hadBegun) {
-            turn++;
+            turn = turn + 1;
         }
         return answered;
     }
@@ -261,6 +272,8 @@ public final class Changes {
     }
 
     private void write(Asked one, Members wanted, long nowNs) {
+        final ChangeFence now = new ChangeFence(configurations.newestIndex(), core.currentTerm(), turn);
+        refuseIf(one.fence != null && !one.fence.equals(now), ChangeFence.PASSED.reason());
         refuseIf(wanted.membership().encode().length > longestEntry, "the addresses of all members are longer together "
             + "than the longest command; give maxCommandBytes a greater value, or use shorter names");
         for (final Member member : wanted.membership().members()) {
