@@ -34,12 +34,6 @@ final class KnownCoordinators {
         return all;
     }
 
-    /** Returns the address to try after this one. */
-    Endpoint after(Endpoint last) {
-        final List<Endpoint> now = all;
-        return now.get((now.indexOf(last) + 1) % now.size());
-    }
-
     /** Asks a coordinator that has just served a request for the members, if that is due. Does not wait. */
     @SuppressWarnings("FutureReturnValueIgnored") // without an answer the known addresses stay
     void refresh(RequestLink link, Endpoint serving) {

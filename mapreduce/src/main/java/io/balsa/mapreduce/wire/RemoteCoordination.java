@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
@@ -17,6 +15,7 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
+import io.balsa.aeron.internal.Failover;
 import io.balsa.cli.group.Group;
 import io.balsa.cli.group.StatusAnswer;
 import io.balsa.raft.spi.TransportException;
@@ -28,7 +27,6 @@ import io.balsa.raft.spi.TransportException;
 public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** Longer than a coordinator lets a claim wait, shorter than anybody's patience with a dead one. */
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** What is answered later than this is news to nobody: it has been asked thirty times since. */
     private static final Duration LATEST = Duration.ofSeconds(30);
 
@@ -81,7 +79,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     <T> CompletableFuture<T> askLeader(byte[] request, Duration limit, Function<byte[], T> decode,
                                        Function<T, Optional<String>> redirect) {
         final Asking<T> asking = new Asking<>(request, limit, decode, redirect);
-        asking.attempt(1, leader);
+        asking.advance();
         return asking.answer;
     }
 
@@ -127,16 +125,10 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             : "0.0.0.0";
     }
 
-    private static void later(long delayNs, Runnable what) {
-        CompletableFuture.delayedExecutor(delayNs, TimeUnit.NANOSECONDS, Runnable::run).execute(what);
-    }
-
     /**
-     * One request, until it is answered or nobody has answered for too long. Where an answer is late the next one is
-     * asked as well, and whichever answer comes first counts: over there a disk or a processor may be so busy that
-     * every answer takes longer than an attempt, and whoever heard none of them would ask for ever. So an answer may be
-     * that to an earlier copy, which has found things otherwise than a later one does: whoever is told that there is
-     * nothing, or that something cannot be, asks again before relying on it where that matters.
+     * Sends one request where its {@link Failover} says, until it is answered or its time is over. An answer may be
+     * that to an earlier copy, which saw an older state: a caller that is told that there is nothing, or that something
+     * cannot be, asks again before it relies on that.
      */
     private final class Asking<T> {
         private final byte[] request;
@@ -145,62 +137,70 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private final Function<byte[], T> decode;
         private final Function<T, Optional<String>> redirect;
         private final CompletableFuture<T> answer = new CompletableFuture<>();
-        /** Attempts begun. Each is followed by one: whoever counts on from its number begins it. */
-        private final AtomicInteger attempts = new AtomicInteger();
-        /** The last word of who leads that came when somebody else was asked already; null once that one was asked. */
-        private final AtomicReference<Endpoint> told = new AtomicReference<>();
-        private volatile boolean somebodyThere;
+        /** Guarded by this object. */
+        private final Failover<Endpoint> failover;
 
         Asking(byte[] request, Duration limit, Function<byte[], T> decode, Function<T, Optional<String>> redirect) {
+            final long nowNs = System.nanoTime();
             this.request = request;
-            this.deadlineNs = System.nanoTime() + limit.toNanos();
+            this.deadlineNs = nowNs + limit.toNanos();
             this.limit = limit;
             this.decode = decode;
             this.redirect = redirect;
+            failover = new Failover<>(known::all, leader, ATTEMPT_NS, nowNs);
         }
 
-        /** Returns false where another attempt with this number was begun before. */
-        boolean attempt(int number, Endpoint whom) {
-            if (!begins(number)) {
-                return false;
+        /** Begins the attempt that is due, and sets the timer for the next one. */
+        void advance() {
+            final long nowNs = System.nanoTime();
+            final Optional<Failover.Attempt<Endpoint>> attempt;
+            final long dueNs;
+            synchronized (this) {
+                // A long message that is still on its way gets half the patience to arrive.
+                if (link.isTransferring() && deadlineNs - nowNs > limit.toNanos() / 2) {
+                    failover.prolong(Failover.PAUSE_NS, nowNs);
+                }
+                attempt = failover.poll(nowNs);
+                dueNs = failover.dueNs();
             }
-            send(number, whom);
-            return true;
+            attempt.ifPresent(this::send);
+            CompletableFuture.delayedExecutor(Math.min(dueNs - nowNs, deadlineNs - nowNs), TimeUnit.NANOSECONDS,
+                Runnable::run).execute(() -> onTimer(dueNs));
         }
 
-        private boolean begins(int number) {
-            return !answer.isDone() && attempts.compareAndSet(number - 1, number);
-        }
-
-        /** Asks the next coordinator. A long message that is still on its way gets half the patience to arrive. */
-        private void attemptElsewhere(int number, Endpoint last) {
-            if (!answer.isDone() && link.isTransferring() && deadlineNs - System.nanoTime() > limit.toNanos() / 2) {
-                later(PAUSE_NS, () -> attemptElsewhere(number, last));
-            } else if (begins(number)) {
-                final Endpoint leading = told.getAndSet(null);
-                send(number, leading == null ? known.after(last) : leading);
+        private void onTimer(long dueNs) {
+            if (isDueAt(dueNs)) { // otherwise a refusal has set another timer
+                goOn();
             }
         }
 
-        private void send(int number, Endpoint whom) {
-            final long leftNs = deadlineNs - System.nanoTime();
-            if (leftNs <= 0 && number > 1) {
-                answer.completeExceptionally(new CoordinatorUnavailable(unavailable()));
+        private synchronized boolean isDueAt(long dueNs) {
+            return failover.dueNs() == dueNs;
+        }
+
+        private void goOn() {
+            if (answer.isDone()) {
                 return;
             }
-            leader = whom;
-            final CompletableFuture<byte[]> question = link.ask(whom, request, LATEST);
-            // What goes wrong is told through the answer.
-            final CompletableFuture<?> unused =
-                question.whenComplete((bytes, failure) -> hear(number, whom, bytes, failure));
-            final CompletableFuture<?> unusedToo = answer.whenComplete((given, failure) -> question.cancel(false));
-            later(Math.clamp(leftNs, 0, ATTEMPT_NS), () -> attemptElsewhere(number + 1, whom));
+            if (System.nanoTime() - deadlineNs >= 0) {
+                answer.completeExceptionally(new CoordinatorUnavailable(unavailable()));
+            } else {
+                advance();
+            }
         }
 
-        private void hear(int number, Endpoint whom, byte[] bytes, Throwable failure) {
+        @SuppressWarnings("FutureReturnValueIgnored") // failures are told through the answer
+        private void send(Failover.Attempt<Endpoint> attempt) {
+            leader = attempt.member();
+            final CompletableFuture<byte[]> question = link.ask(attempt.member(), request, LATEST);
+            question.whenComplete((bytes, failure) -> hear(attempt, bytes, failure));
+            answer.whenComplete((given, failure) -> question.cancel(false));
+        }
+
+        private void hear(Failover.Attempt<Endpoint> attempt, byte[] bytes, Throwable failure) {
             try {
                 if (failure == null) {
-                    onAnswer(number, whom, decode.apply(bytes));
+                    onAnswer(attempt, decode.apply(bytes));
                 } else if (!(failure instanceof TimeoutException)) { // for that long ago another attempt was made
                     answer.completeExceptionally(new CoordinatorUnavailable(String.valueOf(failure.getMessage())));
                 }
@@ -209,27 +209,29 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             }
         }
 
-        private void onAnswer(int number, Endpoint whom, T given) {
+        private void onAnswer(Failover.Attempt<Endpoint> attempt, T given) {
             final Optional<String> elsewhere = redirect.apply(given);
             if (elsewhere.isPresent()) {
-                final String hint = elsewhere.get();
-                somebodyThere = true;
-                final Endpoint next = hint.isEmpty() ? known.after(whom) : Endpoint.parse(hint);
-                if (hint.isEmpty() || next.equals(whom)) {
-                    later(PAUSE_NS, () -> attempt(number + 1, next));
-                } else if (!attempt(number + 1, next)) {
-                    told.set(next);
+                if (bringsForward(attempt, elsewhere.filter(hint -> !hint.isEmpty()).map(Endpoint::parse))) {
+                    goOn();
                 }
             } else if (answer.complete(given)) {
-                leader = whom;
-                known.refresh(link, whom);
+                leader = attempt.member();
+                known.refresh(link, attempt.member());
             }
         }
 
-        private String unavailable() {
+        /** Passes a refusal on, and returns whether the next attempt is due earlier for it. */
+        private synchronized boolean bringsForward(Failover.Attempt<Endpoint> refused, Optional<Endpoint> hint) {
+            final long dueNs = failover.dueNs();
+            failover.onRefused(refused, hint, System.nanoTime());
+            return failover.dueNs() != dueNs;
+        }
+
+        private synchronized String unavailable() {
             final List<Endpoint> addresses = known.all();
             final String length = limit.toMillis() < 1_000 ? limit.toMillis() + " ms" : limit.toSeconds() + " s";
-            return somebodyThere
+            return failover.wasRefused()
                 ? "none of the coordinators " + addresses + " leads, for " + length
                     + "; is a majority of them running, and can they reach each other?"
                 : "no coordinator of " + addresses + " has answered for " + length
