@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -145,12 +146,27 @@ public final class RaftAgent<R> {
         return parts.snapshots.request();
     }
 
+    /** As {@link RaftNode#openSnapshot}. Any thread. */
+    public Optional<OpenSnapshot> openSnapshot() {
+        return parts.openSnapshot();
+    }
+
     /**
      * As {@link RaftNode#changeAsync}. Any thread; the future completes within {@link #doWork} or {@link #close}, or at
      * once when the agent is closed.
      */
     public CompletableFuture<ChangeOutcome> change(Change change) {
         return parts.changes.ask(change);
+    }
+
+    /** As above, for {@link RaftNode#changeAsync(Change, ChangeFence)}. Any thread. */
+    public CompletableFuture<ChangeOutcome> change(Change change, ChangeFence fence) {
+        return parts.changes.ask(change, Objects.requireNonNull(fence, "fence"));
+    }
+
+    /** As {@link RaftNode#changeFence}. */
+    public Optional<ChangeFence> changeFence() {
+        return parts.changes.fence(status());
     }
 
     /**

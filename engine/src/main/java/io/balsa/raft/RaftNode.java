@@ -274,6 +274,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
+     * Opens this member's newest snapshot, if it has one. Waits for the disk; the caller closes it.
+     *
+     * @throws RaftException when it cannot be read
+     */
+    public Optional<OpenSnapshot> openSnapshot() {
+        return agent.openSnapshot();
+    }
+
+    /**
      * Changes the members of the group, and waits until that is complete. Voters change by way of a joint phase, in
      * which a majority of the old ones and one of the new must agree, so the group goes on serving; newcomers are sent
      * the log before they vote. Any member may be asked: a follower passes the change to its leader, which carries it
@@ -289,6 +298,20 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** The same without waiting; completes as {@link #proposeAsync} does. */
     public CompletableFuture<ChangeOutcome> changeAsync(Change change) {
         return runner.promise(agent.change(change));
+    }
+
+    /**
+     * Changes the members for a remote sender, whose request may come late or twice. The change begins only at the
+     * leader and while its fence holds; after that it ends as {@link ChangeFence#PASSED}. A repetition of a change that
+     * is under way or done gets its outcome.
+     */
+    public CompletableFuture<ChangeOutcome> changeAsync(Change change, ChangeFence fence) {
+        return runner.promise(agent.change(change, fence));
+    }
+
+    /** Returns the fence for the next change, if this node leads. Waits for the loop as {@link #status} does. */
+    public Optional<ChangeFence> changeFence() {
+        return runner.parts().changes.fence(status());
     }
 
     /**

@@ -10,17 +10,22 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.SnapshotList;
 import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 
@@ -63,6 +68,37 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
             final long index = takeSnapshot(node, timeout.minusNanos(System.nanoTime() - startNs));
             return describe(file, copyNewest(member.dir(), index, unfinished));
         });
+    }
+
+    /**
+     * Saves a snapshot from elsewhere, such as that of a remote client's {@code admin().backup}. The file gets its name
+     * once it was read back, and has the length and hash that the snapshot announces.
+     *
+     * @param source is asked once the file is known to be new; what it returns is closed here
+     * @param file   must not exist; after a failure it still does not, unless the message says so
+     * @throws RaftException when the source fails or sends other bytes, or the file cannot be written
+     */
+    public static BackupFile save(Supplier<OpenSnapshot> source, Path file) {
+        return create(file, unfinished -> {
+            try (OpenSnapshot open = source.get()) {
+                final SnapshotCopy copy = write(open, unfinished);
+                if (!copy.snapshot().equals(open.snapshot())) {
+                    throw new RaftException("no backup was saved: the member announced " + open.snapshot()
+                        + " and sent " + copy.snapshot() + "; save again");
+                }
+                transfer(copy, OutputStream.nullOutputStream());
+                return describe(file, copy);
+            }
+        });
+    }
+
+    private static SnapshotCopy write(OpenSnapshot open, Path unfinished) throws IOException {
+        final Membership members = open.members().membership();
+        final StateMachine.View state = open.state()::transferTo;
+        return members.level() >= Levels.MEMBERS
+            ? SnapshotCopy.write(unfinished, open.clusterId(), open.members(), open.snapshot(), state)
+            : SnapshotCopy.write(unfinished, open.clusterId(),
+                new TreeSet<>(members.members().stream().map(Membership.Member::id).toList()), open.snapshot(), state);
     }
 
     private static long takeSnapshot(RaftNode<?> node, Duration timeout) {

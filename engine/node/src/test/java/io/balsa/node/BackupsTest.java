@@ -26,6 +26,7 @@ import io.balsa.mmap.SnapshotList;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.LookOutcome;
+import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
@@ -97,6 +98,27 @@ final class BackupsTest {
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(dir)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void anOpenSnapshotIsSavedOnlyIfItsBytesAreThoseAnnounced() throws IOException {
+        try (RaftNode<Long> node = BalsaNode.development(dir.resolve("old")).start(counter())) {
+            node.submit(ONE, PATIENCE).orElseThrow();
+            assertTrue(node.openSnapshot().isEmpty());
+            final long index = node.takeSnapshot().join();
+            final OpenSnapshot open = node.openSnapshot().orElseThrow();
+            for (int newer = 0; newer < 3; newer++) {
+                node.submit(ONE, PATIENCE).orElseThrow();
+                node.takeSnapshot().join();
+            }
+            assertEquals(index, BackupFile.save(() -> open, dir.resolve("backup")).index());
+            assertSays(RaftException.class, "the member announced", () -> BackupFile.save(() -> new OpenSnapshot(
+                open.clusterId(), open.snapshot(), open.members(), InputStream.nullInputStream()), dir.resolve("cut")));
+        }
+        assertEquals(List.of("backup", "old"), names());
+        try (RaftNode<Long> node = restored(dir.resolve("backup"))) {
+            assertEquals(2, node.submit(ONE, PATIENCE).orElseThrow());
         }
     }
 

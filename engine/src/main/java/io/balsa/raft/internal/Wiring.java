@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.core.Configurations;
@@ -267,6 +268,14 @@ public final class Wiring<R> {
                 + " ExactlyOnce.of(machine, codec), or call propose at the leader");
         }
         return submissions;
+    }
+
+    /** Opens the newest snapshot. Any thread; waits for the disk. */
+    public Optional<OpenSnapshot> openSnapshot() {
+        return storage.snapshots().newest().map(snapshot -> new OpenSnapshot(storage.identity().clusterId(), snapshot,
+            storage.snapshots().membersOf(snapshot)
+                .orElseGet(() -> new Membership.Entry(0, Members.founding(config.members()).membership())),
+            storage.snapshots().open(snapshot)));
     }
 
     Members newestMembers() {

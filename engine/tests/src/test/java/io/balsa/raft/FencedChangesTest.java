@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.balsa.raft.internal.call.ChangeFence;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,11 +30,11 @@ class FencedChangesTest {
     }
 
     private ChangeFence fence() {
-        return new ChangeFence(members().index(), group.agent(1).status().term(), group.parts(1).changes.turn());
+        return group.agent(1).changeFence().orElseThrow();
     }
 
     private ChangeOutcome ask(int id, Change change, ChangeFence fence) {
-        final CompletableFuture<ChangeOutcome> outcome = group.parts(id).changes.ask(change, fence);
+        final CompletableFuture<ChangeOutcome> outcome = group.agent(id).change(change, fence);
         group.runsUntil(outcome::isDone, "an outcome");
         return outcome.join();
     }
@@ -75,7 +74,7 @@ class FencedChangesTest {
     @Test
     void aRepetitionWaitsForTheSameResult() {
         final ChangeFence fence = fence();
-        final CompletableFuture<ChangeOutcome> first = group.parts(1).changes.ask(Change.remove(3), fence);
+        final CompletableFuture<ChangeOutcome> first = group.agent(1).change(Change.remove(3), fence);
         group.cycle();
         final ChangeOutcome second = done(Change.remove(3), fence);
         assertEquals(first.resultNow(), second);
@@ -84,6 +83,7 @@ class FencedChangesTest {
 
     @Test
     void aFollowerDoesNotPassItOn() {
+        assertTrue(group.agent(2).changeFence().isEmpty());
         assertEquals(new ChangeOutcome.NotLeader(1), ask(2, Change.remove(3), fence()));
         assertTrue(members().membership().find(3).isPresent());
     }

@@ -4,14 +4,17 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 import io.balsa.raft.Change;
+import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Administration;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
@@ -118,9 +121,18 @@ public final class Changes {
             .anyMatch(id -> Arrays.stream(voters).noneMatch(voter -> voter == id));
     }
 
-    /** Returns a number that rises whenever this node, as leader, begins or answers a change. Any thread. */
-    public long turn() {
+    /** Returns a number that rises whenever this node, as leader, begins or answers a change. */
+    long turn() {
         return turn;
+    }
+
+    /**
+     * Returns the fence for a recent status of this node, if it led then. Any thread. An index that is not committed
+     * could come to name another entry, so the fence then names the commit index.
+     */
+    public Optional<ChangeFence> fence(RaftStatus status) {
+        return status.role() != Role.LEADER ? Optional.empty() : Optional.of(
+            new ChangeFence(Math.min(status.members().index(), status.commitIndex()), status.term(), turn));
     }
 
     /** Takes a peer's change. It ends as {@code NotLeader}, without effect, if the turn rises before it has begun. */

@@ -1,16 +1,17 @@
-package io.balsa.raft.internal.call;
+package io.balsa.raft;
 
-import io.balsa.raft.ChangeOutcome;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Names what the sender of a change saw at the leader. The change writes an entry only while all of it still holds,
- * since a late {@code add} would undo a later {@code remove}. The index alone would miss a {@code remove} that found
- * nothing to write; the turn rises with that one too.
+ * Names what the sender of a change saw at the leader, for changes that travel over a network and may come late or
+ * twice. A fenced change writes an entry only while all of it still holds: a late {@code add} would undo a later
+ * {@code remove}.
  *
  * @param membersIndex the committed entry that set the members
  * @param term         the leader's term
- * @param turn         its {@link Changes#turn}
+ * @param turn         rises whenever the leader begins or answers a change, also one that finds nothing to write
  */
+@NullMarked
 public record ChangeFence(long membersIndex, long term, long turn) {
     /** The outcome of a change whose fence no longer holds. */
     public static final ChangeOutcome.Refused PASSED = new ChangeOutcome.Refused(

@@ -1,0 +1,28 @@
+package io.balsa.raft;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Holds a member's snapshot open. It stays readable to its end, however many newer ones are taken.
+ *
+ * @param members as of the snapshot's last entry
+ * @param state   what the state machine wrote, with the sessions; for one thread
+ */
+@NullMarked
+public record OpenSnapshot(long clusterId, Snapshot snapshot, Membership.Entry members, InputStream state)
+    implements AutoCloseable {
+    /** Lets the member delete the snapshot. */
+    @Override
+    public void close() {
+        try {
+            state.close();
+        } catch (IOException e) {
+            // it was only read
+        }
+    }
+}
