@@ -1,6 +1,7 @@
 package io.balsa.kv.client;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -14,21 +15,29 @@ import io.balsa.kv.resp.RespConnection;
 
 /** Asks the leader of a group about its members or users. Requests are idempotent, so they are repeated freely. */
 public final class GroupCalls {
-    /** A node answers within its request deadline, or says that it is not done. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+    /** A node with the default request deadline answers within this time, or says that it is not done. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
-    /** A group that has no leader for so long will hardly have one soon. */
-    private static final long LEADERLESS_NS = TimeUnit.SECONDS.toNanos(15);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final List<HostPort> nodes;
     private final Duration timeout;
     private final Connector connector;
+    private final long firstPatienceNs;
+    /** A group that has no leader for so long will hardly have one soon. */
+    private final long leaderlessNs;
 
     public GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
+        this(nodes, timeout, connector, PATIENCE);
+    }
+
+    /** @param patience how long the first attempt waits for its answer */
+    GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector, Duration patience) {
         this.nodes = nodes;
         this.timeout = timeout;
         this.connector = connector;
+        this.firstPatienceNs = patience.toNanos();
+        this.leaderlessNs = firstPatienceNs * 3 / 2;
     }
 
     /**
@@ -48,7 +57,8 @@ public final class GroupCalls {
         private final List<byte[]> words;
         private final Class<? extends KvReply> expected;
         private final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        private long giveUpNs = Math.min(deadlineNs, System.nanoTime() + LEADERLESS_NS);
+        private long giveUpNs = Math.min(deadlineNs, System.nanoTime() + leaderlessNs);
+        private long patienceNs = firstPatienceNs;
 
         Attempts(Route route, List<byte[]> words, boolean changes, Class<? extends KvReply> expected) {
             super(route, changes);
@@ -66,14 +76,29 @@ public final class GroupCalls {
         KvReply ask(HostPort node) throws IOException {
             route.prefer(null);
             final long nowNs = System.nanoTime();
-            final long untilNs = Math.min(deadlineNs, nowNs + PATIENCE_NS);
+            final long untilNs = Math.min(deadlineNs, nowNs + patienceNs);
             try (RespConnection connection =
                 connector.openAtLeader(node, Math.min(deadlineNs, nowNs + CONNECT_NS), untilNs)) {
                 sending();
                 connection.send(words);
                 connection.flush();
-                return connection.receive(untilNs);
+                return answer(connection, untilNs);
             }
+        }
+
+        /** A node that took the request may only be slow, as when it hashes a password: it gets more time next. */
+        private KvReply answer(RespConnection connection, long untilNs) throws IOException {
+            try {
+                return connection.receive(untilNs);
+            } catch (SocketTimeoutException e) {
+                patienceNs *= 2;
+                keepTrying();
+                throw e;
+            }
+        }
+
+        private void keepTrying() {
+            giveUpNs = Math.min(deadlineNs, System.nanoTime() + leaderlessNs);
         }
 
         @Override
@@ -92,7 +117,7 @@ public final class GroupCalls {
                 case UNKNOWN -> {
                     mayBeExecuted();
                     route.prefer(node);
-                    giveUpNs = Math.min(deadlineNs, System.nanoTime() + LEADERLESS_NS);
+                    keepTrying();
                     yield ": " + failure.message();
                 }
                 case UNAVAILABLE, OVERLOADED -> ": " + failure.message();
