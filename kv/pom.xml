@@ -66,6 +66,13 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- Only the optimising compiler uses the processor's SHA instructions; without it a password takes seconds. -->
+      <id>slow</id>
+      <properties>
+        <test.compiler/>
+      </properties>
+    </profile>
+    <profile>
       <!-- the tests in clients/ start their nodes as the tests here do -->
       <id>clients</id>
       <build>
