@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -86,6 +87,32 @@ public final class RaftAgent<R> {
     /** As above, in a client's session. Any thread. */
     public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
         return parts.submissions().offer(Submission.<R>of(id, command, timeout)).outcome;
+    }
+
+    /**
+     * As {@link RaftNode#stream()}. Any thread; its calls never wait, and its futures complete at once, or within
+     * {@link #doWork} or {@link #close}.
+     */
+    public CommandStream<byte[], R> stream() {
+        return new CommandStream<>(parts.openStream(), Function.identity(), () -> {}, Runnable::run, () -> false);
+    }
+
+    /** As {@link RaftNode#submitInOrder}. Any thread; completes as {@link #submit(byte[], Duration)} does. */
+    public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
+        return parts.submissions().offer(Submission.<R>inOrder(id, command, timeout)).outcome;
+    }
+
+    /** As {@link RaftNode#enableFeed}, without waiting. Any thread. */
+    public CompletableFuture<SubmitOutcome<Long>> enableFeed(Duration timeout) {
+        return parts.submissions().offer(Submission.ofFeed(timeout)).outcome;
+    }
+
+    /**
+     * As {@link RaftNode#feedAsync}. Any thread; the future completes within {@link #doWork} or {@link #close}, or at
+     * once when the agent is closed.
+     */
+    public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout) {
+        return parts.feeds.ask(position, maxBytes, timeout);
     }
 
     /** As {@link RaftNode#openSession}, without waiting. Any thread. */

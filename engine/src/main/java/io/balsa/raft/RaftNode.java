@@ -1,9 +1,12 @@
 package io.balsa.raft;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.balsa.raft.internal.NodeRunner;
@@ -130,8 +133,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Submits without waiting. The bytes are copied before this returns. Commands that are under way together may be
-     * applied in any order. Completes as {@link #proposeAsync} does, and a heartbeat interval after {@code timeout} at
-     * the latest.
+     * applied in any order, unlike those of a {@link #stream()}. Completes as {@link #proposeAsync} does, and a
+     * heartbeat interval after {@code timeout} at the latest.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(byte[] command, Duration timeout) {
         return runner.promise(agent.submit(command, timeout));
@@ -151,11 +154,71 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return awaitOutcome(Submission.ofSession(timeout));
     }
 
+    /**
+     * Opens a stream whose commands are applied in the order of the calls, each once. It needs level 5: below it, the
+     * first timeout ends the stream, and its commands are rejected as {@code NOT_UPGRADED}. Close it after use.
+     *
+     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     */
+    public CommandStream<byte[], R> stream() {
+        return stream(Function.identity());
+    }
+
+    /** As above, for commands that {@code encoder} turns into bytes, on the caller's thread. */
+    public <C> CommandStream<C, R> stream(Function<? super C, byte[]> encoder) {
+        Objects.requireNonNull(encoder, "encoder");
+        return new CommandStream<>(runner.parts().openStream(), encoder, runner::wake, runner.futures(),
+            runner::mayWait);
+    }
+
+    /**
+     * Makes one attempt for a stream that runs elsewhere, in a {@link StreamAgent}. The command is applied only if its
+     * sequence is the session's first unanswered one, or the command before it is applied. Otherwise the outcome is
+     * {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. It needs level 5, and completes as
+     * {@link #submitAsync(byte[], Duration)} does.
+     */
+    public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
+        return runner.promise(agent.submitInOrder(id, command, timeout));
+    }
+
+    /**
+     * Makes the group record which commands of sessions have no effect, so that {@link #feed} can leave them out. It
+     * needs level 5 and lasts for the group's life; further calls change nothing. A machine without sessions has a feed
+     * without this call. The reply is the index behind which the record reaches.
+     *
+     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     */
+    public SubmitOutcome<Long> enableFeed(Duration timeout) {
+        runner.refuseToWaitForItself("enableFeed", "another thread");
+        return awaitOutcome(Submission.ofFeed(timeout));
+    }
+
+    /**
+     * Returns the commands and times that this member has applied after a position. While there are none it waits, and
+     * after {@code timeout} or an interrupt the batch is empty. The group keeps nothing for a consumer, so the feed
+     * reaches back as far as the log: see {@link RaftConfig#keepLogBytes()}. Sessions need {@link #enableFeed} first.
+     *
+     * @param maxBytes how much of the log one batch covers at most, unless its only entry is longer
+     * @throws RaftException when the member is overloaded, removed or stopped; the position is valid at the others
+     */
+    public Feed<byte[]> feed(Feed.Position position, int maxBytes, Duration timeout) {
+        runner.refuseToWaitForItself("feed", "feedAsync");
+        // The loop ends the wait, with what it has gathered by then. The caller's own limit is for a loop that hangs.
+        final long seconds = Math.clamp(timeout.toSeconds(), 0, Integer.MAX_VALUE) + 2L;
+        return runner.await(agent.feed(position, maxBytes, timeout), Duration.ofSeconds(seconds),
+            () -> new Feed.Batch<>(List.of(), position));
+    }
+
+    /** The same without waiting; completes on a pooled thread, exceptionally where {@link #feed} throws. */
+    public CompletableFuture<Feed<byte[]>> feedAsync(Feed.Position position, int maxBytes, Duration timeout) {
+        return runner.promise(agent.feed(position, maxBytes, timeout));
+    }
+
     private <T extends @Nullable Object> SubmitOutcome<T> awaitOutcome(Submission<T> submission) {
         final Submissions submissions = runner.parts().submissions();
         submissions.offer(submission);
         runner.wake();
-        return submission.await(submissions::obstacle);
+        return submission.await(() -> submissions.obstacle(submission));
     }
 
     /**

@@ -58,16 +58,17 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     enum Reason {
         /** The time ran out before a leader could be given the command, or this member was removed. */
         NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
-        /** The time ran out while the group was at level 1, or a member lacked sessions. */
-        NOT_UPGRADED("start all members with ExactlyOnce; a group of level 1 also needs Change.upgrade()"),
+        /** The time ran out while the group's level was too low, or a member lacked sessions. */
+        NOT_UPGRADED("start all members with ExactlyOnce; sessions need level 2, streams and the feed level 5: ask for"
+            + " Change.upgrade() or `member upgrade`"),
         /** Too many commands or bytes are under way at this member. */
         OVERLOADED("too much is under way; try again later"),
         /** Longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
         TOO_LARGE("it is longer than maxCommandBytes allows"),
         /** The time ran out while this member led with a full disk. */
         DISK_FULL("the leader's disk is full; free some space"),
-        /** The node is stopping, is closed or has stopped. */
-        STOPPED("the node has stopped"),
+        /** The node is stopping, is closed or has stopped; or the {@link CommandStream} is closed or has ended. */
+        STOPPED("the node or the stream has stopped"),
         /** The calling thread was interrupted. */
         INTERRUPTED("the caller was interrupted");
 
@@ -82,8 +83,8 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     enum Cause {
         /** The caller's time ran out. */
         TIMEOUT("the time ran out"),
-        /** The node stopped while the command was under way. */
-        STOPPED("the node has stopped"),
+        /** The node or the {@link CommandStream} stopped while the command was under way. */
+        STOPPED("the node or the stream has stopped"),
         /** The calling thread was interrupted. */
         INTERRUPTED("the caller was interrupted"),
         /** The group has no such session. An earlier attempt may have been applied; no later one will be. */

@@ -41,9 +41,9 @@ final class TidyTest {
     private static final String API = "io.balsa.raft";
     private static final String INTERNAL = API + ".internal";
     /** From the bottom up. The API's values lie below the runtime, its facades above all. */
-    private static final List<String> LAYERS = List.of(API + ".spi", API + ".core", API + ".wire", API,
-        INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer", INTERNAL + ".call", INTERNAL + ".session",
-        INTERNAL + ".snapshot", INTERNAL + ".apply", INTERNAL);
+    private static final List<String> LAYERS = List.of(API + ".spi", API + ".core", API + ".wire",
+        INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer", INTERNAL + ".call",
+        INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply", INTERNAL);
     private static final Pattern FACADES = Pattern.compile(API + "\\.(RaftNode|RaftAgent|ExactlyOnce)\\b.*");
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation());

@@ -4,18 +4,21 @@ import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.internal.call.Changes;
 import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.session.Streams;
 import io.balsa.raft.internal.session.Submissions;
 
 /** Begins an orderly stop: refuses new commands and changes, and tells when all earlier ones have their outcomes. */
 final class Drain {
     private final Proposals<?> proposals;
-    /** Null where the state machine has no sessions. */
+    /** Both null where the state machine has no sessions. */
     private final Submissions submissions;
+    private final Streams streams;
     private final Changes changes;
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
     private volatile boolean begun;
 
-    Drain(Proposals<?> proposals, Submissions submissions, Changes changes) {
+    Drain(Proposals<?> proposals, Submissions submissions, Streams streams, Changes changes) {
+        this.streams = streams;
         this.changes = changes;
         this.proposals = proposals;
         this.submissions = submissions;
@@ -27,6 +30,7 @@ final class Drain {
         changes.refuseMore();
         if (submissions != null) {
             submissions.refuseMore();
+            streams.refuseMore();
         }
         begun = true;
         return over.copy();
@@ -34,8 +38,8 @@ final class Drain {
 
     /** Called by the loop in every cycle. */
     void look() {
-        if (begun && !over.isDone() && proposals.finishCommands() && (submissions == null || submissions.size() == 0)
-            && changes.areSettled()) {
+        if (begun && !over.isDone() && proposals.finishCommands()
+            && (submissions == null || (submissions.size() == 0 && streams.haveEnded())) && changes.areSettled()) {
             over.complete(true);
         }
     }

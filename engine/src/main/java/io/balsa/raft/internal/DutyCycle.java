@@ -24,6 +24,7 @@ import io.balsa.raft.spi.Storage;
  *      entries for the followers
  *   6  committed entries                 RaftLog -> Applier -> StateMachine -> Completion
  *   7  reads that are linearizable now   Reads -> ReadCompletion
+ *   8  applied entries for consumers     RaftLog -> Feeds
  * }</pre>
  */
 public final class DutyCycle {
@@ -86,7 +87,7 @@ public final class DutyCycle {
         keepNaming();
         work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
         if (parts.submissions != null) {
-            work += parts.submissions.doWork(nowNs) + parts.forwarded.append();
+            work += parts.streams.doWork(nowNs) + parts.submissions.doWork(nowNs) + parts.forwarded.append();
         }
         if (countsInMemory) {
             work += countWhatWasAppended();
@@ -114,7 +115,7 @@ public final class DutyCycle {
             return LOOP_IS_GONE;
         }
         parts.events.ready(parts.applier.appliedTerm());
-        return work + applied + parts.reads.serve(parts.applier.appliedIndex());
+        return work + applied + parts.reads.serve(parts.applier.appliedIndex()) + parts.feeds.doWork(nowNs);
     }
 
     /** The log of a second founding holds no evidence against it, so the storage must. */
@@ -200,8 +201,8 @@ public final class DutyCycle {
         }
         final long dueNs = Math.min(Math.min(core.dueNs(nowNs), parts.links.greetingDueNs()),
             Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), askedForRoomNs + heartbeatNs));
-        final long sendNs = Math.min(parts.sender.dueNs(nowNs),
-            parts.submissions == null ? dueNs : parts.submissions.dueNs(nowNs));
+        final long sendNs = Math.min(Math.min(parts.sender.dueNs(nowNs), parts.feeds.dueNs()),
+            parts.submissions == null ? dueNs : Math.min(parts.submissions.dueNs(nowNs), parts.streams.dueNs()));
         return Math.max(Math.min(dueNs, sendNs) - nowNs, BUSY_NS);
     }
 
@@ -252,11 +253,13 @@ public final class DutyCycle {
             parts.proposals.stop();
         } finally {
             parts.looks.stop();
+            parts.feeds.stop();
             parts.changes.stop();
             parts.handOvers.stop();
             parts.drain.stop();
             parts.snapshots.stop();
             if (parts.submissions != null) {
+                parts.streams.stop();
                 parts.submissions.stop();
             }
         }

@@ -389,6 +389,11 @@ public final class NodeRunner<R extends @Nullable Object> {
         }
     }
 
+    /** Whether the calling thread may wait for the loop. */
+    public boolean mayWait() {
+        return !NodeThread.isOf(this);
+    }
+
     /** Asks the loop for its status, and waits for that a second at most. */
     public RaftStatus status() {
         final long asked = statusAsked.incrementAndGet();

@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftEvent;
+import io.balsa.raft.StreamAgent;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Rows;
@@ -16,6 +17,7 @@ import io.balsa.raft.core.Settings;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Clocks;
 import io.balsa.raft.internal.apply.ClusterTime;
+import io.balsa.raft.internal.apply.Feeds;
 import io.balsa.raft.internal.apply.Looks;
 import io.balsa.raft.internal.apply.TimedCall;
 import io.balsa.raft.internal.apply.TimedProposals;
@@ -44,6 +46,7 @@ import io.balsa.raft.internal.peer.Upgrades;
 import io.balsa.raft.internal.session.ForwardedEntries;
 import io.balsa.raft.internal.session.LeaderRoute;
 import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.internal.session.Streams;
 import io.balsa.raft.internal.session.Submissions;
 import io.balsa.raft.internal.snapshot.SnapshotReceiver;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
@@ -78,6 +81,7 @@ public final class Wiring<R> {
     public final Proposals<R> proposals;
     public final Reads reads;
     public final Looks looks;
+    public final Feeds feeds;
     public final Changes changes;
     public final HandOvers handOvers;
     public final Snapshots snapshots;
@@ -108,8 +112,9 @@ public final class Wiring<R> {
     final Slots slots;
     final Callers callers;
     final Applier<R> applier;
-    /** Both null where the state machine has no sessions. */
+    /** All three null where the state machine has no sessions. */
     final Submissions submissions;
+    final Streams streams;
     final ForwardedEntries forwarded;
     final Drain drain;
     final PeerChanges peerChanges;
@@ -225,20 +230,23 @@ public final class Wiring<R> {
             outbox.greetWith(Credentials.HAS_SESSIONS);
             submissions = new Submissions(config, new LeaderRoute(core, links, credentials, outbox, forwarded),
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
-                callers.meters(), stages);
+                callers.meters(), stages, leadership::get);
+            streams = new Streams(config, submissions, leadership::get);
             applier.answerTo(submissions);
             forwarded.tellRefusalsTo(submissions::refused);
         } else {
             forwarded = null;
             submissions = null;
+            streams = null;
         }
+        feeds = new Feeds(identity.clusterId(), config.maxPending(), core, log, applier, stateMachine);
         effects.answerTo(proposals, reads);
         handOvers = new HandOvers(core);
         final ForwardedChanges passedOn =
             new ForwardedChanges(core, links, credentials, outbox, config.heartbeatInterval().toNanos());
         changes =
             new Changes(core, configurations, registrar, upgrades, transport, log.maxCommandLength(), reads, passedOn);
-        drain = new Drain(proposals, submissions, changes);
+        drain = new Drain(proposals, submissions, streams, changes);
         peerChanges = new PeerChanges(core, links, outbox, changes);
 
         // What peers send.
@@ -276,6 +284,12 @@ public final class Wiring<R> {
             storage.snapshots().membersOf(snapshot)
                 .orElseGet(() -> new Membership.Entry(0, Members.founding(config.members()).membership())),
             storage.snapshots().open(snapshot)));
+    }
+
+    /** Opens a stream of ordered commands. Any thread. */
+    public StreamAgent<R> openStream() {
+        submissions(); // refuses a machine without sessions
+        return streams.open();
     }
 
     Members newestMembers() {

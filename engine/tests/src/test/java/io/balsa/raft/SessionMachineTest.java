@@ -99,8 +99,8 @@ class SessionMachineTest {
     void aSnapshotThatIsCutOffOrNewerIsRefused() {
         IntStream.range(16, SNAPSHOT.length() / 2)
             .forEach(bytes -> assertThrows(IOException.class, () -> restore(SNAPSHOT.substring(0, 2 * bytes))));
-        assertEquals("its sessions are of version 2, this program reads 1",
-            assertThrows(IOException.class, () -> restore(SNAPSHOT.replace("0d0a01", "0d0a02"))).getMessage());
+        assertEquals("its sessions are of version 3, this program reads 1 and 2",
+            assertThrows(IOException.class, () -> restore(SNAPSHOT.replace("0d0a01", "0d0a03"))).getMessage());
     }
 
     @Test

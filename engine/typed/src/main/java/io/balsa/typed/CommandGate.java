@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.raft.CommandId;
+import io.balsa.raft.CommandStream;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
@@ -60,6 +61,11 @@ final class CommandGate<C, R> {
                 ? CompletableFuture.supplyAsync(() -> new SubmitOutcome.Rejected<>(obstacle.get()), this::onOwnThread)
                 : sendAsync(id, bytes, timeout.minusNanos(System.nanoTime() - startNs)));
         }
+    }
+
+    /** A stream sends nothing below the level of ordered commands, which has the exact form. */
+    CommandStream<C, R> stream() {
+        return node.stream(this::encodeExact);
     }
 
     /** Keeps a caller's chained action off the JDK's one timer thread. */

@@ -10,7 +10,9 @@ import io.balsa.node.BackupFile;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.Rescue;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.Feed;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
@@ -31,11 +33,13 @@ public final class TypedNode<C, R> implements AutoCloseable {
     private final BalsaNode member;
     private final RaftNode<R> node;
     private final CommandGate<C, R> commands;
+    private final RecordCodec<C> commandCodec;
 
     private TypedNode(BalsaNode member, RaftNode<R> node, EncodedMachine<C, R, ?> machine) {
         this.member = member;
         this.node = node;
         commands = new CommandGate<>(node, machine);
+        commandCodec = machine.commands();
     }
 
     /**
@@ -91,6 +95,21 @@ public final class TypedNode<C, R> implements AutoCloseable {
     /** As {@link RaftNode#submitAsync(CommandId, byte[], Duration)}. */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, C command, Duration timeout) {
         return commands.submitAsync(Objects.requireNonNull(id, "id"), command, timeout);
+    }
+
+    /** As {@link RaftNode#stream()}. A command that cannot be stored throws as in {@code submit}, and is left out. */
+    public CommandStream<C, R> stream() {
+        return commands.stream();
+    }
+
+    /** As {@link RaftNode#enableFeed}. */
+    public SubmitOutcome<Long> enableFeed(Duration timeout) {
+        return node.enableFeed(timeout);
+    }
+
+    /** As {@link RaftNode#feed}, after {@link #enableFeed}. The calling thread decodes the commands. */
+    public Feed<C> feed(Feed.Position position, int maxBytes, Duration timeout) {
+        return node.feed(position, maxBytes, timeout).map(commandCodec::decode);
     }
 
     /** As {@link RaftNode#openSession}. */

@@ -129,6 +129,11 @@ public final class Applier<R> {
         return baton.isAway();
     }
 
+    /** Whether the state is that of {@link #appliedIndex}: no call is away, and no restore is due. */
+    boolean isSettled() {
+        return !baton.isAway() && toRestore == null;
+    }
+
     public ApplyCall<R> call() {
         return call;
     }

@@ -10,6 +10,7 @@ import io.balsa.raft.internal.call.AppendCheck;
 import io.balsa.raft.internal.peer.FieldRanges;
 import io.balsa.raft.internal.peer.Upgrades;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.time.ElapsedTime;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Timed;
@@ -124,7 +125,7 @@ public final class ClusterTime {
         } else {
             final long latestMs = clocks.latestMs();
             watch.look(latestMs == Clocks.UNBOUNDED ? Clocks.UNKNOWN
-                : TimeEntry.dateAfter(call.date, elapsedMs(), agreedMs, latestMs) - clocks.ownMs());
+                : ElapsedTime.dateAfter(call.date, elapsedMs(), agreedMs, latestMs) - clocks.ownMs());
         }
     }
 

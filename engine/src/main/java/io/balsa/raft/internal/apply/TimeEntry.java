@@ -2,7 +2,9 @@ package io.balsa.raft.internal.apply;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.balsa.raft.Feed;
 import io.balsa.raft.internal.peer.FieldRanges;
+import io.balsa.raft.internal.time.ElapsedTime;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Timed;
@@ -10,7 +12,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes and applies the two forms of a {@link RaftLog#TIME} entry, which differ in length. All numbers are
+ * Writes, reads and applies the two forms of a {@link RaftLog#TIME} entry, which differ in length. All numbers are
  * milliseconds in 8 bytes, lowest byte first.
  *
  * <pre>
@@ -23,9 +25,6 @@ import org.agrona.MutableDirectBuffer;
  * {@code earliest} and {@code latest} if most clocks are right; an unknown bound is the least or the greatest number.
  */
 final class TimeEntry {
-    /** A date that is ahead by less waits for the clocks instead of falling. Part of what an entry means. */
-    private static final long WAITS_MS = 1_000;
-
     private TimeEntry() {
     }
 
@@ -48,21 +47,15 @@ final class TimeEntry {
             machine.onTime(index, entry.getLong(offset, LITTLE_ENDIAN));
             return;
         }
-        final long elapsedMs = entry.getLong(offset, LITTLE_ENDIAN);
-        final long earliestMs = entry.getLong(offset + Long.BYTES, LITTLE_ENDIAN);
-        final long dateMs =
-            dateAfter(machine.date(), elapsedMs, earliestMs, entry.getLong(offset + 2 * Long.BYTES, LITTLE_ENDIAN));
-        final long countedMs = machine.now() + elapsedMs;
-        // Decided here and not by the leader, whose machine may not have seen the last command's timer yet.
-        final boolean mayLeap = machine.now() == 0 || machine.wakeAt() == Timed.NEVER;
-        machine.onDate(dateMs);
-        // Not to the date: the time must be the same whether or not a machine keeps one.
-        machine.onTime(index, mayLeap ? Math.max(countedMs, earliestMs) : countedMs);
+        ElapsedTime.tell(machine, index, entry.getLong(offset, LITTLE_ENDIAN),
+            entry.getLong(offset + Long.BYTES, LITTLE_ENDIAN), entry.getLong(offset + 2 * Long.BYTES, LITTLE_ENDIAN));
     }
 
-    /** Returns the date that runs on from {@code dateMs}, and is moved only as far as the clocks prove it wrong. */
-    static long dateAfter(long dateMs, long elapsedMs, long earliestMs, long latestMs) {
-        final long runMs = Math.min(dateMs + elapsedMs, latestMs);
-        return Math.max(earliestMs, runMs < dateMs - WAITS_MS ? runMs : Math.max(dateMs, runMs));
+    /** Returns the entry as the feed shows it. */
+    static Feed.Time<byte[]> read(long index, DirectBuffer entry, int offset, int length) {
+        final long first = entry.getLong(offset, LITTLE_ENDIAN);
+        return length == FieldRanges.ABSOLUTE_TIME_BYTES ? new Feed.Time<>(index, first, -1, Long.MAX_VALUE)
+            : new Feed.Time<>(index, entry.getLong(offset + Long.BYTES, LITTLE_ENDIAN), first,
+                entry.getLong(offset + 2 * Long.BYTES, LITTLE_ENDIAN));
     }
 }

@@ -17,20 +17,27 @@ import org.agrona.DirectBuffer;
  * <pre>
  *  open      | 1 | origin 8 | ticket 8 | sessions 4 | replies 4 |
  *  command   | 2 | origin 8 | ticket 8 | session 8 | sequence 8 | firstUnanswered 8 | command |
+ *  ordered   | 3 | the same; applied only after the command before it
+ *  feed      | 4 | origin 8 | ticket 8 |
  * </pre>
  *
- * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller.
+ * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller. The last
+ * two operations are written from level 5 on.
  */
 public final class SessionEntry {
     public static final int COMMAND_HEADER = 41;
 
-    private static final byte OPEN = 1;
-    private static final byte COMMAND = 2;
+    static final byte OPEN = 1;
+    static final byte COMMAND = 2;
+    static final byte ORDERED = 3;
+    static final byte FEED = 4;
+
     private static final int ORIGIN = 1;
     private static final int TICKET = 9;
     private static final int SESSIONS = 17;
     private static final int REPLIES = 21;
     private static final int OPEN_LENGTH = 25;
+    private static final int FEED_LENGTH = 17;
     private static final int SESSION = 17;
     private static final int SEQUENCE = 25;
     private static final int FIRST_UNANSWERED = 33;
@@ -59,6 +66,11 @@ public final class SessionEntry {
         return begin(OPEN_LENGTH, OPEN, origin, ticket).putInt(limits.sessions()).putInt(limits.replies()).array();
     }
 
+    /** Returns the entry that begins the record of skipped commands, which the feed needs. */
+    public static byte[] feed(long origin, long ticket) {
+        return begin(FEED_LENGTH, FEED, origin, ticket).array();
+    }
+
     /** Returns a copy of a command behind room for the header, which {@link #name} fills in. */
     public static byte[] unnamed(byte[] command) {
         final byte[] entry = new byte[COMMAND_HEADER + command.length];
@@ -67,8 +79,8 @@ public final class SessionEntry {
     }
 
     /** Writes the header of a command's entry in place, and returns the entry. */
-    public static byte[] name(byte[] entry, long origin, long ticket, CommandId id) {
-        entry[0] = COMMAND;
+    static byte[] name(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
+        entry[0] = operation;
         LONGS.set(entry, ORIGIN, origin);
         LONGS.set(entry, TICKET, ticket);
         LONGS.set(entry, SESSION, id.session());
@@ -78,7 +90,11 @@ public final class SessionEntry {
     }
 
     public static byte[] command(long origin, long ticket, CommandId id, byte[] command) {
-        return name(unnamed(command), origin, ticket, id);
+        return name(unnamed(command), COMMAND, origin, ticket, id);
+    }
+
+    public static byte[] ordered(long origin, long ticket, CommandId id, byte[] command) {
+        return name(unnamed(command), ORDERED, origin, ticket, id);
     }
 
     private static ByteBuffer begin(int length, byte operation, long origin, long ticket) {
@@ -90,8 +106,19 @@ public final class SessionEntry {
         if (length == OPEN_LENGTH) {
             return opens() && SessionLimits.areInRange(intAt(SESSIONS), intAt(REPLIES));
         }
-        return length >= COMMAND_HEADER && buffer.getByte(offset) == COMMAND
+        if (length == FEED_LENGTH) {
+            return buffer.getByte(offset) == FEED;
+        }
+        return length >= COMMAND_HEADER && isCommand()
             && CommandId.areInRange(longAt(SEQUENCE), longAt(FIRST_UNANSWERED));
+    }
+
+    public boolean isCommand() {
+        return buffer.getByte(offset) == COMMAND || isOrdered();
+    }
+
+    boolean isOrdered() {
+        return buffer.getByte(offset) == ORDERED;
     }
 
     boolean opens() {

@@ -35,7 +35,7 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     /**
      * The outcome for the caller that an entry names, valid until the next entry is applied. Its reply is the
-     * machine's, or the id of a new session.
+     * machine's, the id of a new session, or the index behind which the feed is known.
      */
     public static final class Answer {
         private long origin;
@@ -85,9 +85,23 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     public Answer apply(long index, long term, SessionEntry entry) {
         inUse = true;
-        return answer.set(entry.origin(), entry.ticket(), entry.opens()
-            ? new SubmitOutcome.Applied<>(index, table.open(index, entry.origin(), entry.ticket(), entry.limits()))
-            : applyOnce(index, term, entry));
+        if (!entry.isCommand()) {
+            return answer.set(entry.origin(), entry.ticket(), new SubmitOutcome.Applied<>(index, entry.opens()
+                ? table.open(index, entry.origin(), entry.ticket(), entry.limits()) : table.enableFeed(index)));
+        }
+        final SubmitOutcome<R> outcome = applyOnce(index, term, entry);
+        table.noteForFeed(index, outcome instanceof SubmitOutcome.Applied<R> applied && applied.index() == index);
+        return answer.set(entry.origin(), entry.ticket(), outcome);
+    }
+
+    /** {@link #hasSkipped} knows the commands behind this index. To be called between two calls of the machine. */
+    public long feedKnownFrom() {
+        return table.skipped() == null ? Long.MAX_VALUE : table.skipped().knownFrom();
+    }
+
+    /** Whether the command of a session at this index was kept from the machine. */
+    public boolean hasSkipped(long index) {
+        return table.skipped().contains(index);
     }
 
     private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry) {
@@ -102,6 +116,9 @@ public class SessionMachine<R> implements StateMachine<R> {
         final Replies.Reply earlier = session.reply(id.sequence());
         if (earlier != null) {
             return repeat(earlier);
+        }
+        if (entry.isOrdered() && !session.hasAppliedAllBefore(id.sequence())) {
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT); // another copy may yet be applied
         }
         final R reply = machine.apply(index, term, entry.buffer(), entry.offset() + SessionEntry.COMMAND_HEADER,
             entry.length() - SessionEntry.COMMAND_HEADER);

@@ -27,6 +27,7 @@ import io.balsa.raft.spi.StateMachine;
  *  reply     | sequence 8 | index 8 | length 4, -1 for null, -2 for lost | bytes |
  * </pre>
  *
+ * Once the feed is enabled the version is 2, and the {@link SkippedCommands} follow the sessions.
  * The digest leaves out the bytes of replies: a newer version of a program may encode more in them.
  *
  * <p>A freeze copies one array of references. A session that a freeze has seen stays as it is: its next use copies it.
@@ -36,6 +37,7 @@ final class SessionTable {
     static final byte[] LOST = new byte[0];
 
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_FEED = 2;
     private static final int NULL = -1;
     private static final int LOST_LENGTH = -2;
 
@@ -50,6 +52,8 @@ final class SessionTable {
     /** The last of {@link #sessions}, or null. It spares most commands the look-up. */
     private Session newest;
     private long sum;
+    /** Null until the feed is enabled. */
+    private SkippedCommands skipped;
 
     /** One client's session, opened by the request that {@code opener} names. Only the table changes it. */
     static final class Session {
@@ -84,6 +88,11 @@ final class SessionTable {
             return replies.get(sequence);
         }
 
+        /** A client gives up a reply only once it has it, and ordered commands leave no gap among the replies. */
+        boolean hasAppliedAllBefore(long sequence) {
+            return sequence == firstUnanswered || replies.get(sequence - 1) != null;
+        }
+
         private long digest() {
             return StateHash.of(StateHash.of(id, usedIndex), firstUnanswered);
         }
@@ -94,7 +103,28 @@ final class SessionTable {
     }
 
     boolean isEmpty() {
-        return sessions.isEmpty();
+        return sessions.isEmpty() && skipped == null;
+    }
+
+    /** Begins the record of skipped commands, unless there is one. Returns the index behind which it knows them. */
+    long enableFeed(long index) {
+        if (skipped == null) {
+            skipped = new SkippedCommands(index);
+        }
+        return skipped.knownFrom();
+    }
+
+    /** Notes whether the machine was given the command at this index, if the feed is enabled. */
+    void noteForFeed(long index, boolean wasApplied) {
+        if (skipped != null && wasApplied) {
+            skipped.onApplied(index);
+        } else if (skipped != null) {
+            skipped.onSkipped(index);
+        }
+    }
+
+    SkippedCommands skipped() {
+        return skipped;
     }
 
     /**
@@ -194,17 +224,19 @@ final class SessionTable {
     }
 
     long digest() {
-        return StateHash.of(sum, StateHash.of(limits.sessions(), limits.replies()));
+        final long ofSessions = StateHash.of(sum, StateHash.of(limits.sessions(), limits.replies()));
+        return skipped == null ? ofSessions : StateHash.of(ofSessions, skipped.digest());
     }
 
     /** Returns the table as it is now. The view sorts the sessions by their last use, on the thread that writes it. */
     StateMachine.View freeze() {
         final SessionLimits frozenLimits = limits;
         final List<Session> frozen = new ArrayList<>(packed);
+        final SkippedCommands frozenSkipped = skipped == null ? null : skipped.copy();
         freezes++;
         return stream -> {
             final DataOutputStream out = new DataOutputStream(stream);
-            out.writeByte(VERSION);
+            out.writeByte(frozenSkipped == null ? VERSION : VERSION_WITH_FEED);
             out.writeInt(frozenLimits.sessions());
             out.writeInt(frozenLimits.replies());
             out.writeInt(frozen.size());
@@ -212,6 +244,9 @@ final class SessionTable {
             byUse.sort(Comparator.comparingLong(one -> one.usedIndex));
             for (final Session session : byUse) {
                 write(session, out);
+            }
+            if (frozenSkipped != null) {
+                frozenSkipped.writeTo(out);
             }
         };
     }
@@ -235,8 +270,9 @@ final class SessionTable {
 
     static SessionTable read(DataInputStream in) throws IOException {
         final int version = in.readUnsignedByte();
-        if (version != VERSION) {
-            throw new IOException("its sessions are of version " + version + ", this program reads " + VERSION);
+        if (version != VERSION && version != VERSION_WITH_FEED) {
+            throw new IOException("its sessions are of version " + version + ", this program reads " + VERSION + " and "
+                + VERSION_WITH_FEED);
         }
         final SessionTable table = new SessionTable();
         table.limits = new SessionLimits(in.readInt(), in.readInt());
@@ -247,6 +283,7 @@ final class SessionTable {
                 table.keep(session, new Reply(in.readLong(), in.readLong(), readBytes(in)));
             }
         }
+        table.skipped = version == VERSION_WITH_FEED ? SkippedCommands.read(in) : null;
         return table;
     }
 

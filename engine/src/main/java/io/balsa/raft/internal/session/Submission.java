@@ -13,12 +13,15 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Levels;
 
-/** One submitted command, or one request for a session. The mutable fields belong to the loop. */
+/** One submitted command, or one request for a session or the feed. The mutable fields belong to the loop. */
 public final class Submission<T> {
     private enum Stage { WAITING, SENT, WITHDRAWN }
 
-    /** The command behind room for its header; null for a request for a session. */
+    /** That of its {@link SessionEntry}. */
+    final byte operation;
+    /** The command behind room for its header; null for the other requests. */
     final byte[] command;
     /** Null where the member's own session is to name the command. */
     final CommandId id;
@@ -28,6 +31,8 @@ public final class Submission<T> {
     /** The thread in {@link #await}, or null. It parks by itself, which costs less than waiting in the future. */
     private volatile Thread waiter;
 
+    /** Whether a stream of this member has made it, whose window bounds it instead of the queue. */
+    boolean isOfStream;
     long takenNs;
     long ticket;
     /** The member's own session when {@link #entry} was made. */
@@ -47,22 +52,42 @@ public final class Submission<T> {
     /** Whether a snapshot may cover its entry, which this member then never saw. */
     boolean mayBeInSnapshot;
 
-    private Submission(CommandId id, byte[] command, Duration timeout) {
+    private Submission(byte operation, CommandId id, byte[] command, Duration timeout) {
+        this.operation = operation;
         this.id = id;
         this.command = command;
         timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
     }
 
     public static Submission<Long> ofSession(Duration timeout) {
-        return new Submission<>(null, null, timeout);
+        return new Submission<>(SessionEntry.OPEN, null, null, timeout);
+    }
+
+    public static Submission<Long> ofFeed(Duration timeout) {
+        return new Submission<>(SessionEntry.FEED, null, null, timeout);
     }
 
     public static <R> Submission<R> of(byte[] command, Duration timeout) {
-        return new Submission<>(null, SessionEntry.unnamed(command), timeout);
+        return new Submission<>(SessionEntry.COMMAND, null, SessionEntry.unnamed(command), timeout);
     }
 
     public static <R> Submission<R> of(CommandId id, byte[] command, Duration timeout) {
-        return new Submission<>(Objects.requireNonNull(id, "id"), SessionEntry.unnamed(command), timeout);
+        return new Submission<>(SessionEntry.COMMAND, Objects.requireNonNull(id, "id"), SessionEntry.unnamed(command),
+            timeout);
+    }
+
+    public static <R> Submission<R> inOrder(CommandId id, byte[] command, Duration timeout) {
+        return new Submission<>(SessionEntry.ORDERED, Objects.requireNonNull(id, "id"), SessionEntry.unnamed(command),
+            timeout);
+    }
+
+    /** The level that must be committed before it is sent. The route itself waits for that of sessions. */
+    int level() {
+        return switch (operation) {
+            case SessionEntry.ORDERED -> Levels.ORDERED_COMMANDS;
+            case SessionEntry.FEED -> Levels.FEED;
+            default -> Levels.FIRST;
+        };
     }
 
     boolean usesOwnSession() {

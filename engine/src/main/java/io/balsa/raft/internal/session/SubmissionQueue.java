@@ -54,7 +54,9 @@ final class SubmissionQueue {
 
     /** Adds a submission's outcome to the metrics. */
     void count(Submission<?> submission) {
-        if (submission.outcome.state() == Future.State.SUCCESS) { // a caller of the agent may have cancelled it
+        // A caller of the agent may have cancelled it. A stream repeats the attempts that fail.
+        if (submission.outcome.state() == Future.State.SUCCESS && (!submission.isOfStream
+            || (submission.command != null && submission.outcome.resultNow() instanceof SubmitOutcome.Applied))) {
             meters.submitted(submission.outcome.resultNow());
         }
     }
@@ -70,8 +72,10 @@ final class SubmissionQueue {
     }
 
     void release(Submission<?> submission) {
-        count.decrementAndGet();
-        bytes.addAndGet(-submission.bytes());
+        if (!submission.isOfStream) {
+            count.decrementAndGet();
+            bytes.addAndGet(-submission.bytes());
+        }
     }
 
     void refuseMore() {

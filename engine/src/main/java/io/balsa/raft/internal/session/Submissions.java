@@ -2,11 +2,15 @@ package io.balsa.raft.internal.session;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.balsa.raft.CommandId;
+import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
@@ -22,7 +26,7 @@ public final class Submissions {
     private static final long NO_SESSION = 0;
     private static final int PER_CYCLE = 1024;
     private static final int MOST_DOUBLINGS = 3;
-    /** The member's own session keeps at most one in so many of the replies that the limits allow. */
+    /** A session of this member keeps at most one in so many of the replies that the limits allow. */
     private static final int SHARES = 16;
     private static final long TELL_EVERY_NS = 10_000_000_000L;
 
@@ -30,9 +34,12 @@ public final class Submissions {
     private final LeaderRoute route;
     private final SessionLimits limits;
     private final Stages stages;
+    private final Supplier<Leadership> leadership;
     private final int nodeId;
     private final long origin;
     private final long resendNs;
+    /** Those that wait until their level is committed. */
+    private final Queue<Submission<?>> early = new ArrayDeque<>();
     /** Those that wait for the member's own session, or for room in it. */
     private final Queue<Submission<?>> held = new ArrayDeque<>();
     /** Those that have an entry, by rising ticket. */
@@ -57,7 +64,8 @@ public final class Submissions {
 
     /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
     public Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin, CallMeters meters,
-                       Stages stages) {
+                       Stages stages, Supplier<Leadership> leadership) {
+        this.leadership = leadership;
         this.stages = stages;
         this.route = route;
         this.limits = limits;
@@ -73,19 +81,38 @@ public final class Submissions {
         return submission;
     }
 
+    /** Begins an attempt of one of this member's streams, also during an orderly stop. Returns its outcome. */
+    <T> CompletableFuture<SubmitOutcome<T>> attempt(Submission<T> submission) {
+        submission.isOfStream = true;
+        admit(submission, cycleNs);
+        return submission.outcome;
+    }
+
+    /** How many replies one session of this member may make the group keep. Any thread. */
+    int shareOfReplies() {
+        return limits.replies() / SHARES;
+    }
+
     /** Rejects new submissions from now on. Those that were taken go on. Any thread. */
     public void refuseMore() {
         queue.refuseMore();
     }
 
     /** Why a submission that is still unsent has had to wait. Any thread. */
-    public SubmitOutcome.Reason obstacle() {
+    public SubmitOutcome.Reason obstacle(Submission<?> submission) {
+        final Leadership known = leadership.get();
+        if (known.level() < submission.level()) {
+            return known.hasLeader() ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER;
+        }
         return route.obstacle();
     }
 
     /** Takes new submissions and sends what is due. Returns how much was done. */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
+        while (!early.isEmpty() && early.peek().level() <= leadership.get().level()) {
+            begin(early.remove());
+        }
         final int taken = take(nowNs);
         releaseHeld();
         if (pending.isEmpty()) {
@@ -113,18 +140,24 @@ public final class Submissions {
             if (submission == null) {
                 return taken;
             }
-            submission.takenNs = nowNs;
-            if (route.isOut()) {
-                queue.release(submission);
-                submission.abandon(SubmitOutcome.Reason.NO_LEADER, SubmitOutcome.Cause.TIMEOUT);
-                queue.count(submission);
-            } else if (submission.usesOwnSession()) {
-                held.add(submission);
-            } else {
-                begin(submission);
-            }
+            admit(submission, nowNs);
         }
         return PER_CYCLE;
+    }
+
+    private void admit(Submission<?> submission, long nowNs) {
+        submission.takenNs = nowNs;
+        if (route.isOut()) {
+            queue.release(submission);
+            submission.abandon(SubmitOutcome.Reason.NO_LEADER, SubmitOutcome.Cause.TIMEOUT);
+            queue.count(submission);
+        } else if (submission.usesOwnSession()) {
+            held.add(submission);
+        } else if (submission.level() > leadership.get().level()) {
+            early.add(submission);
+        } else {
+            begin(submission);
+        }
     }
 
     private void releaseHeld() {
@@ -133,7 +166,7 @@ public final class Submissions {
             begin(opening);
         }
         while (!held.isEmpty() && ownSession != NO_SESSION
-            && (pending.isEmpty() || lastTicket + 1 - pending.firstEntry().getKey() < limits.replies() / SHARES)) {
+            && (pending.isEmpty() || lastTicket + 1 - pending.firstEntry().getKey() < shareOfReplies())) {
             begin(held.remove());
         }
     }
@@ -143,14 +176,16 @@ public final class Submissions {
         pending.put(ticket, submission);
         submission.ticket = ticket;
         submission.session = ownSession;
-        if (submission.command == null) {
+        if (submission.operation == SessionEntry.OPEN) {
             submission.entry = SessionEntry.open(origin, ticket, limits);
+        } else if (submission.operation == SessionEntry.FEED) {
+            submission.entry = SessionEntry.feed(origin, ticket);
         } else {
             final CommandId id = submission.usesOwnSession()
                 ? new CommandId(ownSession, ticket, pending.firstEntry().getKey()) : submission.id;
             // The entry under an earlier name may still wait to be appended here, so it keeps its bytes.
             final byte[] bytes = submission.entry == null ? submission.command : submission.command.clone();
-            submission.entry = SessionEntry.name(bytes, origin, ticket, id);
+            submission.entry = SessionEntry.name(bytes, submission.operation, origin, ticket, id);
         }
         schedule(submission);
     }
@@ -212,9 +247,10 @@ public final class Submissions {
 
     /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
     public void checkTimers(long nowNs, long appliedIndex) {
-        if (pending.isEmpty() && held.isEmpty()) {
+        if (pending.isEmpty() && held.isEmpty() && early.isEmpty()) {
             return;
         }
+        early.removeIf(submission -> isOver(submission, nowNs));
         held.removeIf(submission -> isOver(submission, nowNs));
         if (opening != null && held.isEmpty()) {
             pending.remove(opening.ticket);
@@ -245,7 +281,7 @@ public final class Submissions {
             return false;
         }
         queue.release(submission);
-        submission.abandon(obstacle(), SubmitOutcome.Cause.TIMEOUT);
+        submission.abandon(obstacle(submission), SubmitOutcome.Cause.TIMEOUT);
         queue.count(submission);
         return true;
     }
@@ -311,7 +347,7 @@ public final class Submissions {
     /** Takes nothing more, and answers all callers. */
     public void stop() {
         queue.stop();
-        Stream.concat(held.stream(), pending.values().stream())
+        Stream.of(early, held, pending.values()).flatMap(Collection::stream)
             .forEach(submission -> submission.abandon(SubmitOutcome.Reason.STOPPED, SubmitOutcome.Cause.STOPPED));
     }
 }

@@ -1,0 +1,87 @@
+package io.balsa.raft;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has commands applied in the order of the calls, each once, with many under way. The commands that the group applies
+ * are always a prefix of those that the stream has taken, whatever messages are lost and whoever leads.
+ *
+ * <p>Any thread may call it; calls that overlap are taken in either order. A stream has a session of its own, and ends
+ * with its process. A caller that outlives its process names its commands with a {@link CommandId} instead.
+ *
+ * @param <C> the commands
+ * @param <R> the replies
+ */
+@NullMarked
+public final class CommandStream<C, R extends @Nullable Object> implements AutoCloseable {
+    private final StreamAgent<R> agent;
+    private final Function<? super C, byte[]> encoder;
+    private final Runnable wake;
+    private final Executor futures;
+    private final BooleanSupplier mayWait;
+
+    /**
+     * Presents an agent to callers, for the code that owns the agent. Programs call {@link RaftNode#stream()}.
+     *
+     * @param wake    makes the owner call {@link StreamAgent#doWork} soon
+     * @param futures completes the callers' futures
+     * @param mayWait whether the calling thread may wait for the owner
+     */
+    public CommandStream(StreamAgent<R> agent, Function<? super C, byte[]> encoder, Runnable wake, Executor futures,
+                         BooleanSupplier mayWait) {
+        this.agent = Objects.requireNonNull(agent, "agent");
+        this.encoder = Objects.requireNonNull(encoder, "encoder");
+        this.wake = Objects.requireNonNull(wake, "wake");
+        this.futures = Objects.requireNonNull(futures, "futures");
+        this.mayWait = Objects.requireNonNull(mayWait, "mayWait");
+    }
+
+    /**
+     * Adds a command to the stream. The call waits only while {@link StreamAgent#WINDOW} commands or 16 MiB are under
+     * way, and that counts for {@code timeout}; in the state machine or a completion it never waits.
+     *
+     * <ul>
+     * <li>{@code Applied}: the command and all before it are applied.
+     * <li>{@code Rejected}: the command is no part of the stream. Either the future is complete when this returns, or
+     * the stream has ended; so a caller that looks at it can hold back the commands that depend on it.
+     * <li>{@code Unknown(TIMEOUT)}: the stream goes on sending the command, and applies it before any later one. To
+     * submit it again would apply it twice.
+     * <li>{@code Unknown(REPLY_GONE)}: the command is applied, and its reply was lost.
+     * <li>Any other {@code Unknown}: the stream has ended, and {@link #failure} says why.
+     * </ul>
+     *
+     * @return completes on a pooled thread, never exceptionally; actions chained to several futures run in any order
+     */
+    public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
+        final byte[] bytes = encoder.apply(Objects.requireNonNull(command, "command"));
+        final CompletableFuture<SubmitOutcome<R>> outcome = agent.submit(bytes, timeout, mayWait.getAsBoolean());
+        final CompletableFuture<SubmitOutcome<R>> told =
+            outcome.isDone() ? outcome : outcome.thenApplyAsync(Function.identity(), futures);
+        wake.run();
+        return told;
+    }
+
+    /** Returns why the stream has ended, in one line; empty while it runs, and where {@link #close} has ended it. */
+    public Optional<String> failure() {
+        return agent.failure();
+    }
+
+    /**
+     * Rejects new commands, and returns at once. The stream goes on until each earlier command has an outcome; those
+     * that are {@code Unknown} by then stay so.
+     */
+    @Override
+    public void close() {
+        agent.close();
+        wake.run();
+    }
+}

@@ -1,0 +1,103 @@
+package io.balsa.raft;
+
+import java.util.List;
+import java.util.function.Function;
+
+import io.balsa.raft.internal.time.ElapsedTime;
+import io.balsa.raft.spi.Timed;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Answers a consumer that asks what was applied after its {@link Position}: see {@link RaftNode#feed}. Successive
+ * batches hold exactly the commands and times that the state machine was given, in order. Where a member cannot say
+ * that, the answer is {@link Gone}.
+ *
+ * @param <C> the commands
+ */
+@NullMarked
+public sealed interface Feed<C> {
+    /** Returns the same answer with each command converted. */
+    default <D> Feed<D> map(Function<? super C, ? extends D> decoder) {
+        return switch (this) {
+            case Gone<C> gone -> new Gone<>(gone.reason());
+            case Batch<C> batch -> new Batch<>(batch.entries().stream().<Entry<D>>map(entry -> switch (entry) {
+                case Command<C> command -> new Command<>(command.index(), decoder.apply(command.command()));
+                case Time<C> time -> new Time<>(time.index(), time.millis(), time.elapsedMs(), time.latestMs());
+            }).toList(), batch.next());
+        };
+    }
+
+    /**
+     * The entries that follow the position, perhaps none.
+     *
+     * @param next where to go on; the consumer stores it in one step with what it makes of the entries
+     */
+    record Batch<C>(List<Entry<C>> entries, Position next) implements Feed<C> {
+        public Batch {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    /**
+     * This member cannot go on from the position. Another one may; otherwise the consumer loads the state, by
+     * {@link RaftNode#look} or from a backup, and goes on {@linkplain Position#after after} that state's index.
+     *
+     * @param reason the cause and the cure, in one line
+     */
+    record Gone<C>(String reason) implements Feed<C> {
+    }
+
+    /**
+     * Says how far a consumer has come. It is valid at all members, and over their restarts.
+     *
+     * @param clusterId the group's {@link RaftStatus#clusterId()}, or 0 for any
+     * @param index     the last entry of the log that is dealt with
+     * @param term      that entry's term, or 0 for any
+     */
+    record Position(long clusterId, long index, long term) {
+        /** Before the first entry of any group. */
+        public static final Position START = after(0);
+
+        public Position {
+            if (index < 0 || term < 0) {
+                throw new IllegalArgumentException("position: index and term are at least 0, not " + index + " and "
+                    + term + "; begin at Position.START, or keep the next() of a batch");
+            }
+        }
+
+        /** Returns the position behind an index, such as that of a {@link LookOutcome.Seen} or of a backup. */
+        public static Position after(long index) {
+            return new Position(0, index, 0);
+        }
+    }
+
+    /** One call of the state machine. */
+    sealed interface Entry<C> {
+        /** Returns its index in the log. Indexes rise, and leave out the entries that the machine did not see. */
+        long index();
+    }
+
+    /** A command that was applied. */
+    record Command<C>(long index, C command) implements Entry<C> {
+    }
+
+    /**
+     * A time that a {@link Timed} machine was told. Where the group {@linkplain Timed#countsLifetimes counts
+     * lifetimes}, the time also depends on the machine's timers, and only {@link #tell} gives it exactly.
+     *
+     * @param millis    since 1970, what the wall clocks of a majority had reached. It is the time that was told, unless
+     *                  the group counts lifetimes; there it is {@link Long#MIN_VALUE} while the clocks are unknown
+     * @param elapsedMs since the time before, by the leader's monotonic clock; -1 unless the group counts lifetimes
+     * @param latestMs  what the wall clocks of a majority had not passed, or {@link Long#MAX_VALUE}
+     */
+    record Time<C>(long index, long millis, long elapsedMs, long latestMs) implements Entry<C> {
+        /** Makes the calls that the members made, of a copy of their machine that has seen all earlier entries. */
+        public void tell(Timed machine) {
+            if (elapsedMs < 0) {
+                machine.onTime(index, millis);
+            } else {
+                ElapsedTime.tell(machine, index, elapsedMs, millis, latestMs);
+            }
+        }
+    }
+}

@@ -1,0 +1,404 @@
+package io.balsa.raft;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.balsa.raft.SubmitOutcome.Cause;
+import io.balsa.raft.SubmitOutcome.Reason;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the rules of one {@link CommandStream} without a thread or a clock of its own. It opens a session, numbers the
+ * commands, and sends each over a {@link Route} until it is known to be applied. Programs use the stream; this class is
+ * for code that brings commands to a member by a way of its own.
+ *
+ * <p>Its owner calls {@link #doWork} from one thread at a time: after each new command or answer, and at
+ * {@link #dueNs}. After a failed attempt the agent pauses and sends the first unanswered command alone. Each answer
+ * then lets one more be under way.
+ *
+ * @param <R> the replies
+ */
+@NullMarked
+public final class StreamAgent<R extends @Nullable Object> {
+    /** The most commands that a stream has under way. */
+    public static final int WINDOW = 1024;
+
+    /** A command takes one place in the window, and one more for each so many bytes. */
+    private static final int PLACE_BYTES = 16 << 10;
+    private static final long LEAST_PAUSE_NS = 1_000_000;
+    private static final long MOST_PAUSE_NS = 64 * LEAST_PAUSE_NS;
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final long NO_SESSION = 0;
+
+    private final Route<R> route;
+    private final int window;
+    private final int maxCommandBytes;
+    private final Semaphore places;
+    private final Queue<Command<R>> arrivals = new ConcurrentLinkedQueue<>();
+    /** The commands from {@link #firstUnanswered} to before {@link #next}, each at its sequence modulo the window. */
+    private final @Nullable Command<R>[] numbered;
+    private volatile boolean closed;
+    private volatile boolean ended;
+    private volatile Optional<String> failure = Optional.empty();
+
+    private long session = NO_SESSION;
+    private @Nullable CompletableFuture<SubmitOutcome<Long>> opening;
+    private boolean needsUpgrade;
+    private long firstUnanswered = 1;
+    private long firstUnsent = 1;
+    private long next = 1;
+    /** The {@link #firstUnanswered} of the last attempt: the group keeps the replies from there on. */
+    private long keptFrom = 1;
+    private byte @Nullable [] lastApplied;
+    private int mostUnderWay;
+    private long cycleNs;
+    private long pauseNs;
+    private long resumeNs;
+    /** No caller's time ends before this. */
+    private long timeoutDueNs = NEVER;
+
+    /**
+     * Brings a stream's requests to any member. Each future must complete in the end, at once or on the owner's thread.
+     * A failed future ends the stream with its message, for a refusal that no repetition can cure. The agent cancels
+     * the futures whose outcomes it no longer needs.
+     *
+     * @param <R> the replies
+     */
+    public interface Route<R extends @Nullable Object> {
+        /** Asks for a session, as {@link RaftNode#openSession} does. */
+        CompletableFuture<SubmitOutcome<Long>> openSession();
+
+        /** Makes one attempt, as {@link RaftNode#submitInOrder} does. The array must stay unchanged. */
+        CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command);
+    }
+
+    private static final class Command<R extends @Nullable Object> {
+        final byte[] bytes;
+        final int places;
+        final long timeoutNs;
+        final CompletableFuture<SubmitOutcome<R>> outcome = new CompletableFuture<>();
+        long deadlineNs;
+        boolean isApplied;
+        @Nullable
+        CompletableFuture<SubmitOutcome<R>> attempt;
+
+        Command(byte[] bytes, int places, long timeoutNs) {
+            this.bytes = bytes;
+            this.places = places;
+            this.timeoutNs = timeoutNs;
+        }
+    }
+
+    /**
+     * Makes the agent of a new stream. It uses the route from the first command on.
+     *
+     * @param window          the most commands under way, 1 to {@link #WINDOW}
+     * @param maxCommandBytes longer commands are rejected
+     */
+    @SuppressWarnings("unchecked") // the array stays within this class
+    public StreamAgent(Route<R> route, int window, int maxCommandBytes) {
+        if (window < 1 || window > WINDOW) {
+            throw new IllegalArgumentException("window: 1 to " + WINDOW + " commands, not " + window);
+        }
+        this.route = Objects.requireNonNull(route, "route");
+        this.window = window;
+        this.maxCommandBytes = maxCommandBytes;
+        places = new Semaphore(window);
+        numbered = (Command<R>[]) new Command<?>[window];
+        mostUnderWay = window;
+    }
+
+    /**
+     * Takes a copy of a command, or rejects it at once, as when the window is full. Any thread.
+     *
+     * @return completes on the owner's thread, as {@link CommandStream#submitAsync} describes
+     */
+    public CompletableFuture<SubmitOutcome<R>> submit(byte[] command, Duration timeout) {
+        return submit(command, timeout, false);
+    }
+
+    CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom) {
+        long leftNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        if (bytes.length > maxCommandBytes || closed) {
+            return rejected(closed ? Reason.STOPPED : Reason.TOO_LARGE);
+        }
+        final byte[] copy = bytes.clone();
+        final int needed = Math.min(window, 1 + bytes.length / PLACE_BYTES);
+        if (!places.tryAcquire(needed)) {
+            if (!waitsForRoom) {
+                return rejected(Reason.OVERLOADED);
+            }
+            final long startNs = System.nanoTime();
+            try {
+                if (!places.tryAcquire(needed, leftNs, TimeUnit.NANOSECONDS)) {
+                    return rejected(Reason.OVERLOADED);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return rejected(Reason.INTERRUPTED);
+            }
+            leftNs = Math.max(0, leftNs - (System.nanoTime() - startNs));
+        }
+        final Command<R> command = new Command<>(copy, needed, leftNs);
+        arrivals.add(command);
+        if (ended) { // read after the add: either the end sees this command, or this thread sees the end
+            rejectArrivals();
+        }
+        return command.outcome;
+    }
+
+    private CompletableFuture<SubmitOutcome<R>> rejected(Reason reason) {
+        return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(reason));
+    }
+
+    /** Rejects new commands. The stream ends once each earlier one has an outcome. Any thread. */
+    public void close() {
+        closed = true;
+    }
+
+    /** Returns whether the stream has ended, so that its owner can drop it. Any thread. */
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    /** As {@link CommandStream#failure}. Any thread. */
+    public Optional<String> failure() {
+        return failure;
+    }
+
+    /**
+     * Numbers new commands, sends what is due, and answers the callers whose time is over.
+     *
+     * @param nowNs the time of one monotonic clock, never negative
+     * @return how much was done; 0 means idle
+     */
+    public int doWork(long nowNs) {
+        cycleNs = nowNs;
+        if (ended) {
+            return 0;
+        }
+        final boolean wasClosed = closed; // read first, so that all commands from before the close are taken
+        int work = number();
+        if (nowNs >= resumeNs && firstUnsent < next) {
+            work += session == NO_SESSION ? open() : send();
+        }
+        if (nowNs >= timeoutDueNs) {
+            work += answerOverdue();
+        }
+        if (wasClosed && !ended && !isWaitedFor()) {
+            releaseReplies();
+            end(Optional.empty(), new SubmitOutcome.Unknown<>(Cause.STOPPED));
+            work++;
+        }
+        return work;
+    }
+
+    /** Returns when {@link #doWork} is due without a new command or answer, or {@link Long#MAX_VALUE}. */
+    public long dueNs() {
+        if (ended || firstUnanswered == next) {
+            return NEVER;
+        }
+        return resumeNs > cycleNs ? Math.min(resumeNs, timeoutDueNs) : timeoutDueNs;
+    }
+
+    /** Ends the stream at once: its unanswered commands are {@code Unknown}. On the owner's thread; idempotent. */
+    public void stop(String reason) {
+        end(Optional.of(reason), new SubmitOutcome.Unknown<>(Cause.STOPPED));
+    }
+
+    private int number() {
+        int taken = 0;
+        for (Command<R> command = arrivals.poll(); command != null; command = arrivals.poll()) {
+            command.deadlineNs = cycleNs + Math.min(command.timeoutNs, NEVER - cycleNs);
+            timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs);
+            numbered[(int) (next++ % window)] = command;
+            taken++;
+        }
+        return taken;
+    }
+
+    private Command<R> at(long sequence) {
+        return Objects.requireNonNull(numbered[(int) (sequence % window)]);
+    }
+
+    private int open() {
+        if (opening != null) {
+            return 0;
+        }
+        opening = route.openSession();
+        whenAnswered(opening, outcome -> {
+            opening = null;
+            needsUpgrade = outcome instanceof SubmitOutcome.Rejected<Long> no && no.reason() == Reason.NOT_UPGRADED;
+            if (outcome instanceof SubmitOutcome.Applied<Long> opened) {
+                session = opened.reply();
+                pauseNs = 0;
+            } else {
+                pause();
+            }
+        });
+        return 1;
+    }
+
+    private int send() {
+        int sent = 0;
+        while (!ended && cycleNs >= resumeNs && firstUnsent < Math.min(next, firstUnanswered + mostUnderWay)) {
+            final long sequence = firstUnsent++;
+            final Command<R> command = at(sequence);
+            if (!command.isApplied) {
+                keptFrom = firstUnanswered;
+                command.attempt = route.submit(new CommandId(session, sequence, firstUnanswered), command.bytes);
+                whenAnswered(command.attempt, outcome -> onAnswer(command, outcome));
+                sent++;
+            }
+        }
+        return sent;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action handles both kinds of result
+    private <T> void whenAnswered(CompletableFuture<T> request, Consumer<T> action) {
+        request.handle((answer, thrown) -> {
+            if (ended || request.isCancelled()) {
+                return false;
+            }
+            if (thrown == null) {
+                action.accept(answer);
+            } else {
+                final Throwable refusal = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                stop(refusal == null || refusal.getMessage() == null ? thrown.toString() : refusal.getMessage());
+            }
+            return true;
+        });
+    }
+
+    private void onAnswer(Command<R> command, SubmitOutcome<R> outcome) {
+        command.attempt = null;
+        if (outcome instanceof SubmitOutcome.Applied || isUnknown(outcome, Cause.REPLY_GONE)) {
+            onApplied(command, outcome);
+        } else if (isUnknown(outcome, Cause.SESSION_EXPIRED)) {
+            // Another session would not know which of the unanswered commands were applied.
+            end(Optional.of("the stream's session has expired: read the state and open another stream, and raise the"
+                + " SessionLimits if this happens often"), outcome);
+        } else if (outcome instanceof SubmitOutcome.Rejected<R> no && no.reason() == Reason.TOO_LARGE) {
+            stop("a member refused a command of " + command.bytes.length + " bytes, which ends the stream: read the"
+                + " state and open another stream, with shorter commands or a larger maxCommandBytes");
+        } else {
+            goBack(); // also after a rejection, since an earlier copy may be under way
+        }
+    }
+
+    private static boolean isUnknown(SubmitOutcome<?> outcome, Cause cause) {
+        return outcome instanceof SubmitOutcome.Unknown<?> unknown && unknown.cause() == cause;
+    }
+
+    private void onApplied(Command<R> command, SubmitOutcome<R> outcome) {
+        command.isApplied = true;
+        pauseNs = 0;
+        mostUnderWay = Math.min(window, mostUnderWay + 1);
+        while (firstUnanswered < next && at(firstUnanswered).isApplied) {
+            final Command<R> first = at(firstUnanswered);
+            numbered[(int) (firstUnanswered++ % window)] = null;
+            lastApplied = first.bytes;
+            places.release(first.places);
+        }
+        firstUnsent = Math.max(firstUnsent, firstUnanswered);
+        command.outcome.complete(outcome);
+    }
+
+    /** Gives up the attempts under way: the group passes over all that follow a missing command. */
+    private void goBack() {
+        cancelAttempts();
+        firstUnsent = firstUnanswered;
+        mostUnderWay = 1;
+        pause();
+    }
+
+    private void cancelAttempts() {
+        final CancellationException cancelled = new CancellationException(); // cancel() makes a stack trace for each
+        for (long sequence = firstUnanswered; sequence < firstUnsent; sequence++) {
+            final Command<R> command = at(sequence);
+            if (command.attempt != null) {
+                command.attempt.completeExceptionally(cancelled);
+                command.attempt = null;
+            }
+        }
+    }
+
+    private void pause() {
+        pauseNs = Math.clamp(2 * pauseNs, LEAST_PAUSE_NS, MOST_PAUSE_NS);
+        resumeNs = cycleNs + pauseNs;
+    }
+
+    /** Answers the callers whose time is over. Their commands stay, since the later ones depend on them. */
+    private int answerOverdue() {
+        int answered = 0;
+        timeoutDueNs = NEVER;
+        for (long sequence = firstUnanswered; sequence < next && !ended; sequence++) {
+            final Command<R> command = at(sequence);
+            if (command.deadlineNs > cycleNs) {
+                timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs);
+            } else if (needsUpgrade) {
+                end(Optional.of("a stream needs a group of level 5: run this version on all members, then ask for"
+                    + " Change.upgrade() or `member upgrade`"), new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
+                answered++;
+            } else if (command.outcome.complete(new SubmitOutcome.Unknown<>(Cause.TIMEOUT))) {
+                answered++;
+            }
+        }
+        return answered;
+    }
+
+    private boolean isWaitedFor() {
+        for (long sequence = firstUnanswered; sequence < next; sequence++) {
+            if (!at(sequence).outcome.isDone()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Repeats the last applied command, so that the group drops the replies before it: they count for its limits. */
+    @SuppressWarnings("FutureReturnValueIgnored") // if this is lost, the replies go when the session expires
+    private void releaseReplies() {
+        if (lastApplied != null && keptFrom < firstUnanswered - 1) {
+            route.submit(new CommandId(session, firstUnanswered - 1), lastApplied);
+        }
+    }
+
+    private void end(Optional<String> reason, SubmitOutcome<R> unanswered) {
+        if (ended) {
+            return;
+        }
+        failure = reason;
+        closed = true;
+        ended = true;
+        lastApplied = null;
+        if (opening != null) {
+            opening.cancel(false);
+        }
+        cancelAttempts();
+        while (firstUnanswered < next) {
+            final Command<R> command = at(firstUnanswered);
+            numbered[(int) (firstUnanswered++ % window)] = null;
+            places.release(command.places);
+            command.outcome.complete(unanswered);
+        }
+        rejectArrivals();
+    }
+
+    private void rejectArrivals() {
+        for (Command<R> command = arrivals.poll(); command != null; command = arrivals.poll()) {
+            places.release(command.places);
+            command.outcome.complete(new SubmitOutcome.Rejected<>(Reason.STOPPED));
+        }
+    }
+}

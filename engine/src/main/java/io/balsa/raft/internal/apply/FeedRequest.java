@@ -1,0 +1,59 @@
+package io.balsa.raft.internal.apply;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.raft.Feed;
+import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.spi.RaftException;
+
+/** One request for a batch of the feed, and what is gathered for it so far. The mutable fields belong to the loop. */
+final class FeedRequest {
+    final Feed.Position from;
+    final int maxBytes;
+    final long timeoutNs;
+    final CompletableFuture<Feed<byte[]>> outcome = new CompletableFuture<>();
+    final List<Feed.Entry<byte[]>> entries = new ArrayList<>();
+
+    long deadlineNs;
+    /** The last entry of the log that is dealt with, and its term. */
+    long index;
+    long term;
+    /** How much of the log that is. */
+    long bytes;
+    boolean isFull;
+    /** Why the next entry cannot be told, or null. */
+    String gone;
+
+    FeedRequest(Feed.Position from, int maxBytes, Duration timeout) {
+        if (maxBytes < 1) {
+            throw new IllegalArgumentException("maxBytes: at least 1, such as 1 << 20, not " + maxBytes);
+        }
+        this.from = Objects.requireNonNull(from, "position");
+        this.maxBytes = maxBytes;
+        timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        index = from.index();
+        term = from.term();
+    }
+
+    boolean hasMoved() {
+        return index > from.index();
+    }
+
+    /** Answers with what is gathered. A consumer hears {@code Gone} only once it has all entries before that place. */
+    void finish(long clusterId) {
+        final Feed<byte[]> answer = gone != null && !hasMoved() ? new Feed.Gone<>(gone)
+            : new Feed.Batch<>(entries, new Feed.Position(clusterId, index, term));
+        NodeThread.enterUserCode(); // what is chained to the future runs here
+        outcome.complete(answer);
+        NodeThread.leaveUserCode();
+    }
+
+    void refuse(String reason) {
+        outcome.completeExceptionally(new RaftException("no feed after entry " + from.index() + ": " + reason));
+    }
+}

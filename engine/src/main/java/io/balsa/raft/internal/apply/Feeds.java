@@ -1,0 +1,192 @@
+package io.balsa.raft.internal.apply;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+import io.balsa.raft.Feed;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StateMachine;
+import org.agrona.DirectBuffer;
+
+/**
+ * Copies applied entries from the log for the consumers of the feed, who take turns. It keeps nothing between two
+ * requests of a consumer. Belongs to the loop, except where it says otherwise.
+ */
+public final class Feeds {
+    /** For all consumers together, so that they delay commands and heartbeats little. */
+    private static final int BYTES_PER_CYCLE = 64 << 10;
+    private static final String STOPPED = "this node has stopped; ask another member";
+    private static final String RELOAD = "; load the state, and go on after its index";
+
+    private final long clusterId;
+    private final int most;
+    private final RaftCore core;
+    private final RaftLog log;
+    private final Applier<?> applier;
+    /** Null where the state machine has no sessions. */
+    private final SessionMachine<?> sessions;
+    private final Mailbox<FeedRequest> asked = new Mailbox<>(request -> request.refuse(STOPPED));
+    private final Queue<FeedRequest> waiting = new ArrayDeque<>();
+    private final SessionEntry sessionEntry = new SessionEntry();
+    private final RaftLog.EntryConsumer copy = this::copy;
+    private FeedRequest served;
+    private long bytesLeft;
+    /** The applied index that all waiting requests have been compared with, or -1. */
+    private long seenIndex = -1;
+    private long dueNs = Long.MAX_VALUE;
+
+    /** @param most so many requests may wait at once */
+    public Feeds(long clusterId, int most, RaftCore core, RaftLog log, Applier<?> applier, StateMachine<?> machine) {
+        this.clusterId = clusterId;
+        this.most = most;
+        this.core = core;
+        this.log = log;
+        this.applier = applier;
+        sessions = machine instanceof SessionMachine<?> withSessions ? withSessions : null;
+    }
+
+    /** Asks for the entries behind a position. Any thread. */
+    public CompletableFuture<Feed<byte[]>> ask(Feed.Position from, int maxBytes, Duration timeout) {
+        final FeedRequest request = new FeedRequest(from, maxBytes, timeout);
+        asked.post(request);
+        return request.outcome;
+    }
+
+    /** Serves the requests; after the applier. Returns how much was done. */
+    public int doWork(long nowNs) {
+        int work = take(nowNs);
+        // A call that is away may change the sessions, and a restore replaces them.
+        final boolean mayRead = applier.isSettled();
+        if (waiting.isEmpty() || (nowNs < dueNs && (!mayRead || seenIndex == applier.appliedIndex()))) {
+            return work;
+        }
+        bytesLeft = mayRead ? BYTES_PER_CYCLE : 0;
+        dueNs = Long.MAX_VALUE;
+        for (int left = waiting.size(); left > 0 && !asked.isClosed() && (bytesLeft > 0 || !mayRead); left--) {
+            served = waiting.remove();
+            if (!served.outcome.isDone() && serve(served, mayRead, nowNs)) {
+                work++;
+            }
+            if (!served.outcome.isDone()) {
+                waiting.add(served);
+                dueNs = Math.min(dueNs, served.deadlineNs);
+            }
+        }
+        served = null;
+        seenIndex = bytesLeft > 0 ? applier.appliedIndex() : -1;
+        if (mayRead && bytesLeft <= 0) {
+            dueNs = nowNs; // the rest have their turns in the next cycle
+        }
+        return work;
+    }
+
+    private int take(long nowNs) {
+        int taken = 0;
+        for (FeedRequest request = asked.poll(); request != null; request = taken < most ? asked.poll() : null) {
+            taken++;
+            if (waiting.size() >= most) {
+                request.refuse(most + " requests wait at this member; ask again later");
+            } else {
+                request.deadlineNs = nowNs + Math.min(request.timeoutNs, Long.MAX_VALUE - nowNs);
+                waiting.add(request);
+                dueNs = nowNs;
+            }
+        }
+        return taken;
+    }
+
+    /** Returns whether anything was copied or answered. */
+    private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
+        final long before = request.index;
+        final long lastIndex = applier.appliedIndex();
+        if (request.from.clusterId() != 0 && request.from.clusterId() != clusterId) {
+            request.gone = "the position is of cluster " + Long.toHexString(request.from.clusterId())
+                + ", and this is cluster " + Long.toHexString(clusterId) + ", as after a restore" + RELOAD;
+        } else if (mayRead) {
+            request.gone = obstacle(request);
+            if (request.gone == null && request.index < lastIndex) {
+                log.read(request.index + 1, lastIndex, copy);
+            }
+        }
+        final boolean isAtEnd = !mayRead || request.index >= lastIndex;
+        if (request.gone != null || request.isFull || (isAtEnd && request.hasMoved())) {
+            request.finish(clusterId);
+        } else if (isAtEnd && core.belonging().isOut()) {
+            request.refuse("this member was removed from its group; ask another member");
+        } else if (nowNs >= request.deadlineNs) {
+            request.finish(clusterId);
+        }
+        return request.index > before || request.outcome.isDone();
+    }
+
+    /** Returns why this log cannot go on from where the request is, or null. */
+    private String obstacle(FeedRequest request) {
+        if (request.index < log.firstIndex() - 1) {
+            return "the position is at entry " + request.index + ", and this member's log begins at "
+                + log.firstIndex() + RELOAD + ", or raise keepLogBytes for consumers that lag";
+        }
+        // Terms never fall along a log, so a position that is ahead can be of another history as well.
+        final boolean differs = request.index <= applier.appliedIndex() ? core.termAt(request.index) != request.term
+            : applier.appliedTerm() > request.term;
+        return request.term == 0 || !differs ? null : "the group's history lacks entry " + request.index + " of term "
+            + request.term + ", as after an unsafe recovery" + RELOAD;
+    }
+
+    private boolean copy(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
+        final FeedRequest request = served;
+        final int bytes = Applier.ENTRY_BYTES + length;
+        request.isFull = request.hasMoved() && request.bytes + bytes > request.maxBytes;
+        if (request.isFull || bytesLeft <= 0) {
+            return false;
+        }
+        if (kind == RaftLog.COMMAND) {
+            request.entries.add(command(index, buffer, offset, length));
+        } else if (kind == RaftLog.TIME) {
+            request.entries.add(TimeEntry.read(index, buffer, offset, length));
+        } else if (kind == RaftLog.SESSION && sessionEntry.wrap(buffer, offset, length).isWellFormed()
+            && sessionEntry.isCommand()) {
+            if (sessions == null || index <= sessions.feedKnownFrom()) {
+                request.gone = "the group has no record of whether entry " + index + " was applied: that record begins"
+                    + " with enableFeed, and keeps the newest repetitions only; call enableFeed" + RELOAD;
+                return false;
+            }
+            if (!sessions.hasSkipped(index)) {
+                request.entries.add(command(index, buffer, offset + SessionEntry.COMMAND_HEADER,
+                    length - SessionEntry.COMMAND_HEADER));
+            }
+        }
+        request.index = index;
+        request.term = term;
+        request.bytes += bytes;
+        bytesLeft -= bytes;
+        return true;
+    }
+
+    private static Feed.Entry<byte[]> command(long index, DirectBuffer buffer, int offset, int length) {
+        final byte[] command = new byte[length];
+        buffer.getBytes(offset, command);
+        return new Feed.Command<>(index, command);
+    }
+
+    /** Returns when the next request's time is over. */
+    public long dueNs() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : dueNs;
+    }
+
+    /** Refuses the requests that wait, and all later ones. */
+    public void stop() {
+        asked.close();
+        if (served != null) {
+            served.refuse(STOPPED);
+        }
+        for (FeedRequest request = waiting.poll(); request != null; request = waiting.poll()) {
+            request.refuse(STOPPED);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.balsa.raft.internal.session;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+import io.balsa.raft.spi.StateHash;
+
+/**
+ * Records which commands of sessions had no effect, as the newest {@value #MOST} ranges of indexes. A range lasts from
+ * such a command to the next applied one, so the entries of other kinds between them cost nothing. Big endian:
+ *
+ * <pre>
+ *  | knownFrom 8 | count 4 | ranges, oldest first |
+ *  range     | first index 8 | index of the next applied command 8, or the greatest number |
+ * </pre>
+ */
+final class SkippedCommands {
+    /** Part of what entries mean: all members must forget a range at the same index. */
+    static final int MOST = 4096;
+
+    private static final long OPEN = Long.MAX_VALUE;
+
+    /** Two rings, whose oldest range is at {@link #oldest}. */
+    private final long[] starts = new long[MOST];
+    private final long[] ends = new long[MOST];
+    private int oldest;
+    private int count;
+    private boolean isSkipping;
+    private long knownFrom;
+    /** Of the digests of all ranges. */
+    private long sum;
+
+    SkippedCommands(long knownFrom) {
+        this.knownFrom = knownFrom;
+    }
+
+    /** The record covers the commands behind this index. */
+    long knownFrom() {
+        return knownFrom;
+    }
+
+    void onSkipped(long index) {
+        if (!isSkipping) {
+            add(index, OPEN);
+        }
+    }
+
+    void onApplied(long index) {
+        if (isSkipping) {
+            isSkipping = false;
+            final int newest = slot(count - 1);
+            sum += StateHash.of(starts[newest], index) - StateHash.of(starts[newest], OPEN);
+            ends[newest] = index;
+        }
+    }
+
+    private void add(long start, long end) {
+        if (count == MOST) {
+            sum -= StateHash.of(starts[oldest], ends[oldest]);
+            knownFrom = ends[oldest] - 1;
+            oldest = slot(1);
+            count--;
+        }
+        starts[slot(count)] = start;
+        ends[slot(count++)] = end;
+        sum += StateHash.of(start, end);
+        isSkipping = end == OPEN;
+    }
+
+    /** Returns whether the command at this index, behind {@link #knownFrom}, had no effect. */
+    boolean contains(long index) {
+        int low = 0;
+        int high = count;
+        while (low < high) {
+            final int middle = (low + high) >>> 1;
+            if (ends[slot(middle)] <= index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low < count && starts[slot(low)] <= index;
+    }
+
+    private int slot(int place) {
+        return (oldest + place) % MOST;
+    }
+
+    long digest() {
+        return StateHash.of(knownFrom, sum);
+    }
+
+    SkippedCommands copy() {
+        final SkippedCommands copy = new SkippedCommands(knownFrom);
+        for (int place = 0; place < count; place++) {
+            copy.add(starts[slot(place)], ends[slot(place)]);
+        }
+        return copy;
+    }
+
+    void writeTo(DataOutputStream out) throws IOException {
+        out.writeLong(knownFrom);
+        out.writeInt(count);
+        for (int place = 0; place < count; place++) {
+            out.writeLong(starts[slot(place)]);
+            out.writeLong(ends[slot(place)]);
+        }
+    }
+
+    static SkippedCommands read(DataInputStream in) throws IOException {
+        final SkippedCommands skipped = new SkippedCommands(in.readLong());
+        final int count = in.readInt();
+        if (count < 0 || count > MOST) {
+            throw new IOException("it names " + count + " ranges of skipped commands, and 0 to " + MOST + " are kept");
+        }
+        for (int place = 0; place < count; place++) {
+            skipped.add(in.readLong(), in.readLong());
+        }
+        return skipped;
+    }
+}

@@ -1,0 +1,101 @@
+package io.balsa.raft.internal.session;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.StreamAgent;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.spi.Levels;
+
+/** Runs the streams of this member's callers over {@link Submissions}. Belongs to the loop, except where it says. */
+public final class Streams {
+    /** {@link Submissions} repeats an attempt over losses and new leaders, until its stream cancels it. */
+    private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+    private static final String STOPPED = "the stream's node has stopped: read the state, and open a stream elsewhere";
+
+    private final Submissions submissions;
+    private final Supplier<Leadership> leadership;
+    private final int maxCommandBytes;
+    private final Mailbox<StreamAgent<?>> opened = new Mailbox<>(stream -> stream.stop(STOPPED));
+    private final List<StreamAgent<?>> running = new ArrayList<>();
+    private volatile boolean refusing;
+
+    public Streams(RaftConfig config, Submissions submissions, Supplier<Leadership> leadership) {
+        this.submissions = submissions;
+        this.leadership = leadership;
+        maxCommandBytes = config.maxCommandBytes() - SessionEntry.COMMAND_HEADER;
+    }
+
+    /** Returns a new stream, which the loop runs until it has ended. Any thread. */
+    public <R> StreamAgent<R> open() {
+        final StreamAgent<R> stream = new StreamAgent<>(new OwnRoute<>(),
+            Math.clamp(submissions.shareOfReplies(), 1, StreamAgent.WINDOW), maxCommandBytes);
+        opened.post(stream);
+        return stream;
+    }
+
+    /** Runs each stream once; before {@link Submissions#doWork}. Returns how much was done. */
+    public int doWork(long nowNs) {
+        opened.drainTo(running);
+        int work = 0;
+        for (int place = running.size() - 1; place >= 0; place--) {
+            final StreamAgent<?> stream = running.get(place);
+            if (refusing) {
+                stream.close();
+            }
+            work += stream.doWork(nowNs);
+            if (stream.hasEnded()) {
+                running.remove(place);
+            }
+        }
+        return work;
+    }
+
+    public long dueNs() {
+        long dueNs = Long.MAX_VALUE;
+        for (int place = 0; place < running.size(); place++) {
+            dueNs = Math.min(dueNs, running.get(place).dueNs());
+        }
+        return dueNs;
+    }
+
+    /** Closes all streams, and those that are opened later. Any thread. */
+    public void refuseMore() {
+        refusing = true;
+    }
+
+    public boolean haveEnded() {
+        return running.isEmpty() && opened.isEmpty();
+    }
+
+    /** Ends all streams, and answers their callers; before {@link Submissions#stop}. */
+    public void stop() {
+        opened.close();
+        running.forEach(stream -> stream.stop(STOPPED));
+    }
+
+    private final class OwnRoute<R> implements StreamAgent.Route<R> {
+        @Override
+        public CompletableFuture<SubmitOutcome<Long>> openSession() {
+            final Leadership known = leadership.get();
+            if (known.level() < Levels.ORDERED_COMMANDS) {
+                return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(
+                    known.hasLeader() ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER));
+            }
+            return submissions.attempt(Submission.ofSession(FOREVER));
+        }
+
+        @Override
+        public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
+            return submissions.attempt(Submission.inOrder(id, command, FOREVER));
+        }
+    }
+}
