@@ -54,6 +54,8 @@
       <validValue name="MOVE">4</validValue>
       <validValue name="CANCEL">5</validValue>
       <validValue name="UPGRADE">6</validValue>
+      <validValue name="LEASE" description="level 5; member: the length in milliseconds">7</validValue>
+      <validValue name="PRIORITIES" description="level 5; address: lines such as 0=2">8</validValue>
     </enum>
     <enum name="ChangeVerdict" encodingType="uint8">
       <validValue name="ASK_AGAIN" description="number: the turn to name">0</validValue>

@@ -158,7 +158,7 @@ public sealed interface Change {
             }
             return voting(now, Optional.empty(), Optional.of(leaving.id()));
         }
-        return new Membership(now.level(), now.members().stream().filter(member -> member != leaving).toList());
+        return now.withMembers(now.members().stream().filter(member -> member != leaving).toList());
     }
 
     private static Membership joined(Membership now, int id, String address) {
@@ -168,7 +168,7 @@ public sealed interface Change {
         }
         final List<Member> members = new ArrayList<>(before.members());
         members.add(new Member(id, false, false, false, Membership.ANY_STORE, address));
-        return new Membership(now.level(), members);
+        return now.withMembers(members);
     }
 
     /** Gives those a vote that have one, and {@code joining}, but not {@code leaving}. */
@@ -178,11 +178,11 @@ public sealed interface Change {
     }
 
     private static Membership withoutNewcomers(Membership now) {
-        return new Membership(now.level(), now.members().stream().filter(member -> member.votes() || !member.willVote())
+        return now.withMembers(now.members().stream().filter(member -> member.votes() || !member.willVote())
             .map(member -> member.with(member.votes(), false, false)).toList());
     }
 
     private static Membership changed(Membership now, UnaryOperator<Member> how) {
-        return new Membership(now.level(), now.members().stream().map(how).toList());
+        return now.withMembers(now.members().stream().map(how).toList());
     }
 }

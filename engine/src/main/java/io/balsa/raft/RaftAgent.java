@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.internal.DutyCycle;
 import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.call.Proposals;
+import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -194,6 +196,24 @@ public final class RaftAgent<R> {
     /** As {@link RaftNode#changeFence}. */
     public Optional<ChangeFence> changeFence() {
         return parts.changes.fence(status());
+    }
+
+    /**
+     * As {@link RaftNode#setLease}; completes as {@link #change} does. Any thread. An agent has no wall clock, so its
+     * lease relies on the clock of {@link #doWork} alone.
+     */
+    public CompletableFuture<ChangeOutcome> setLease(Duration length) {
+        return parts.changes.ask(ChangeFields.ofLease(length));
+    }
+
+    /** As {@link RaftNode#setPriorities}; completes as {@link #change} does. Any thread. */
+    public CompletableFuture<ChangeOutcome> setPriorities(Map<Integer, Integer> priorities) {
+        return parts.changes.ask(ChangeFields.ofPriorities(priorities));
+    }
+
+    /** Returns when this leader's lease ends, by the clock of {@link #doWork}; {@link Long#MIN_VALUE} without one. */
+    public long leaseEndNs() {
+        return parts.reads.leaseEndNs();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -375,6 +376,34 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** Returns the fence for the next change, if this node leads. Waits for the loop as {@link #status} does. */
     public Optional<ChangeFence> changeFence() {
         return runner.parts().changes.fence(status());
+    }
+
+    /**
+     * Gives the group a lease, so that its leader answers {@link Reading#LEASE} without a round trip. The length is
+     * stored with the members; any member may be asked, as for {@link #change}. Other readings and commands never rely
+     * on it. It needs level 5.
+     *
+     * @param length whole milliseconds, up to the election timeout; zero ends the lease. Nine tenths of it should
+     *               exceed a heartbeat interval and a round trip, or some reads take a round
+     * @throws IllegalArgumentException when {@code length} is negative or no whole number of milliseconds
+     */
+    public ChangeOutcome setLease(Duration length, Duration timeout) {
+        runner.refuseToWaitForItself("setLease", "another thread");
+        return runner.await(agent.setLease(length), timeout, () -> new ChangeOutcome.Unknown(Waiter.whyUnanswered()));
+    }
+
+    /**
+     * Says which members should lead. A leader hands over to the voter of the highest priority above its own, once that
+     * one has been ready for ten election timeouts. Elections ignore priorities. They are stored with the members; any
+     * member may be asked, as for {@link #change}. They need level 5.
+     *
+     * @param priorities 0 to 255, by member id; members that are left out, and those that join later, have 0
+     * @throws IllegalArgumentException when an id or a priority is out of range
+     */
+    public ChangeOutcome setPriorities(Map<Integer, Integer> priorities, Duration timeout) {
+        runner.refuseToWaitForItself("setPriorities", "another thread");
+        return runner.await(agent.setPriorities(priorities), timeout,
+            () -> new ChangeOutcome.Unknown(Waiter.whyUnanswered()));
     }
 
     /**

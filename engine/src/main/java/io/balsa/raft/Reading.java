@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *                 shows all that was committed    at             costs
  *  LEADER         before the question             the leader     a round of heartbeats for all that wait
+ *  LEASE          before the question             the leader     nothing while its lease is valid, else as LEADER
  *  ANYWHERE       before the question             any member     a question to the leader as well, for all that wait
  *  atMost(age)    so long ago                     any member     nothing while the last answer is young enough
  *  STALE          some time ago                   any member     nothing
@@ -24,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class Reading {
     /** Everything that was committed before the question; any other member than the leader says who leads. */
     public static final Reading LEADER = new Reading(-1, "LEADER");
+    /**
+     * As {@link #LEADER}, but without a round of heartbeats while the leader holds a {@linkplain RaftNode#setLease
+     * lease}. This reading relies on the members' monotonic clocks: their rates must agree within 10 %. After a virtual
+     * machine was suspended or migrated, it can miss commands for the rest of the lease.
+     */
+    public static final Reading LEASE = new Reading(-2, "LEASE");
     /** Everything that was committed before the question, at any member of the group, learners too. */
     public static final Reading ANYWHERE = new Reading(0, "ANYWHERE");
     /**
@@ -53,14 +60,14 @@ public final class Reading {
         return new Reading(Math.min(TimeUnit.NANOSECONDS.convert(age), STALE.maxAgeNs - 1), "atMost(" + age + ")");
     }
 
-    /** Returns the age that {@link #atMost} was given; empty for the three constants. */
+    /** Returns the age that {@link #atMost} was given; empty for the constants. */
     public Optional<Duration> maxAge() {
         return maxAgeNs > 0 && maxAgeNs < STALE.maxAgeNs ? Optional.of(Duration.ofNanos(maxAgeNs)) : Optional.empty();
     }
 
     /**
-     * Returns the greatest age in nanoseconds, without allocation: negative for {@link #LEADER}, 0 for
-     * {@link #ANYWHERE}, {@link Long#MAX_VALUE} for {@link #STALE}.
+     * Returns the greatest age in nanoseconds, without allocation: negative for {@link #LEADER} and {@link #LEASE}, 0
+     * for {@link #ANYWHERE}, {@link Long#MAX_VALUE} for {@link #STALE}.
      */
     public long maxAgeNs() {
         return maxAgeNs;

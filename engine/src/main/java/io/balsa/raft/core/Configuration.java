@@ -23,6 +23,16 @@ public interface Configuration {
     /** Whether what is promised from this directory counts for the server; any does that is not known. */
     boolean isStoreOf(int server, long storeId);
 
+    /** Returns for how long a server that has heard its leader helps to elect no other; 0 without leases. */
+    default long leaseNs() {
+        return 0;
+    }
+
+    /** Returns this server's priority: a leader hands over to a voter with a higher one. */
+    default int priorityOf(int server) {
+        return 0;
+    }
+
     /** Returns the step after this one, once the newcomers have caught up: they vote, and so do the old voters. */
     Configuration joint();
 

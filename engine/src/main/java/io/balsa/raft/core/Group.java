@@ -11,6 +11,10 @@ final class Group {
     private final Electorate electorate;
     private final Effects effects;
     private final Configurations configurations;
+    private final VotePromise promise;
+    private long leaseNs;
+    private int ownPriority;
+    private long preferredRows;
     /** The other servers that the newest one names. */
     private long memberRows;
     private boolean settled;
@@ -27,7 +31,8 @@ final class Group {
     private boolean namesAnother;
 
     Group(RaftState state, Rows rows, Peers peers, Electorate electorate, Configurations configurations,
-          Effects effects, long storeId) {
+          VotePromise promise, Effects effects, long storeId) {
+        this.promise = promise;
         this.storeId = storeId;
         this.state = state;
         this.rows = rows;
@@ -37,6 +42,7 @@ final class Group {
         this.effects = effects;
         rows.register(row -> memberRows &= ~(1L << row));
         count();
+        promise.make(leaseNs); // the run before this one may have promised just now
     }
 
     /** This entry of the log says who belongs to the group from here on. */
@@ -73,6 +79,7 @@ final class Group {
     private void change() {
         removed = secondFounding;
         count();
+        promise.make(leaseNs); // the next answer may echo a round that was heard under a shorter lease
         effects.configured(configurations.newestIndex(), newest());
     }
 
@@ -88,6 +95,12 @@ final class Group {
         lacksSelf = newestIndex() > 0 && !Configurations.names(newest, state.selfId);
         namesAnother = !newest.isStoreOf(state.selfId, storeId);
         isNamingKept &= !namesAnother;
+        leaseNs = newest.leaseNs();
+        ownPriority = newest.priorityOf(state.selfId);
+        preferredRows = 0;
+        for (final int server : newest.voters()) {
+            preferredRows |= newest.priorityOf(server) > ownPriority ? rowsOf(server) : 0;
+        }
     }
 
     private long rowsOf(int... servers) {
@@ -113,6 +126,20 @@ final class Group {
 
     long newestIndex() {
         return configurations.newestIndex();
+    }
+
+    /** The length of the lease by the newest configuration; 0 without one. */
+    long leaseNs() {
+        return leaseNs;
+    }
+
+    boolean hasPriority() {
+        return ownPriority > 0;
+    }
+
+    /** The voters of a higher priority than this server's. */
+    long preferredRows() {
+        return preferredRows;
     }
 
     /** Whether the newest configuration calls for no other one. */

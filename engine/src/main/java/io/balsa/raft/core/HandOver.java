@@ -17,6 +17,7 @@ final class HandOver {
     private final Peers peers;
     private final Electorate electorate;
     private final CatchUp catchUp;
+    private final Lease lease;
     private final Effects effects;
     private final long timeoutNs;
     private final long heartbeatNs;
@@ -30,7 +31,8 @@ final class HandOver {
     private long repeatNs;
 
     HandOver(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, CatchUp catchUp,
-             Effects effects, Settings settings) {
+             Lease lease, Effects effects, Settings settings) {
+        this.lease = lease;
         this.state = state;
         this.log = log;
         this.rows = rows;
@@ -134,6 +136,7 @@ final class HandOver {
         }
         if (step == Step.SENT && nowNs - repeatNs >= 0) { // it may be lost on the way
             repeatNs = nowNs + heartbeatNs + peers.roundTripNs[target];
+            lease.onTimeoutNow();
             effects.sendTimeoutNow(rows.id(target), state.currentTerm, log.lastIndex(), log.lastTerm());
         }
     }

@@ -14,6 +14,8 @@ final class Leadership {
     private final Reconfiguration reconfiguration;
     private final CatchUp catchUp;
     private final HandOver handOver;
+    private final Lease lease;
+    private final Priorities priorities;
     private final Settings settings;
 
     private long firstIndexOfTerm;
@@ -35,7 +37,9 @@ final class Leadership {
         catchUp = new CatchUp(log, rows, peers, settings.electionTimeoutNs());
         reconfiguration = new Reconfiguration(state, log, rows, peers, electorate, group, rounds, catchUp, effects,
             settings);
-        handOver = new HandOver(state, log, rows, peers, electorate, catchUp, effects, settings);
+        lease = new Lease(state, log, rows, peers, electorate, group, rounds, effects);
+        handOver = new HandOver(state, log, rows, peers, electorate, catchUp, lease, effects, settings);
+        priorities = new Priorities(state, rows, peers, group, catchUp, settings.electionTimeoutNs());
     }
 
     /** This server has just been elected. */
@@ -45,6 +49,8 @@ final class Leadership {
         ownDisk.lead(nowNs);
         firstIndexOfTerm = log.lastIndex() + 1;
         reconfiguration.begin(firstIndexOfTerm);
+        lease.begin(firstIndexOfTerm);
+        priorities.begin();
         catchUp.begin();
         handOver.reset();
         removedNs = 0;
@@ -82,6 +88,13 @@ final class Leadership {
             removedNs = 0; // it was added again before another server took over
         }
         handOver.onTime(nowNs);
+        final int preferred = priorities.due(nowNs);
+        if (handOver.target() == RaftState.NOBODY && removedNs == 0) {
+            lease.recover();
+            if (preferred >= 0 && reconfiguration.isPossible() && handOver.begin(peers.id(preferred), nowNs)) {
+                priorities.onAttempt(preferred);
+            }
+        }
         final boolean roundIsWanted = rounds.isWanted();
         rounds.begin(nowNs);
         replication.replicate(rounds.current(), roundIsWanted, nowNs);
@@ -134,6 +147,15 @@ final class Leadership {
         return reconfiguration.isPossible();
     }
 
+    /** As {@link Priorities#onLeaderHeard}. */
+    void onLeaderHeard(long nowNs) {
+        priorities.onLeaderHeard(nowNs);
+    }
+
+    Lease lease() {
+        return lease;
+    }
+
     long requestRead() {
         return rounds.ticket();
     }
@@ -150,6 +172,7 @@ final class Leadership {
     void onAppendSuccess(int row, long round, long matchIndex, long verifiedIndex, boolean voter, long nowNs) {
         final boolean countsAgain = onStanding(row, voter, verifiedIndex, nowNs);
         rounds.onEcho(row, round);
+        lease.onSuccess(row, round, matchIndex);
         if (replication.onSuccess(row, matchIndex, verifiedIndex, nowNs) || countsAgain) {
             commitment.advanceAsLeader();
         }

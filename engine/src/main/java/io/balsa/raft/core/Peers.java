@@ -22,6 +22,8 @@ final class Peers implements Rows.Table {
     final long[] lossIndex = new long[Rows.MAX];
     /** True for a server that said its disk takes no more entries. */
     final boolean[] full = new boolean[Rows.MAX];
+    /** True for a server that said it could lead now, see {@link Readiness}. */
+    final boolean[] ready = new boolean[Rows.MAX];
     /** How far it has applied, by its newest answer; {@link Long#MAX_VALUE} where it does not tell. */
     final long[] appliedIndex = new long[Rows.MAX];
     /** While probing: the {@code verifiedIndex} from which on an answer says that the probe was received and taken. */
@@ -57,6 +59,7 @@ final class Peers implements Rows.Table {
         counts[row] = false;
         lossIndex[row] = NOT_SAID;
         full[row] = false;
+        ready[row] = false;
         appliedIndex[row] = Long.MAX_VALUE;
         probedIndex[row] = 0;
         probeIsOut[row] = false;

@@ -34,6 +34,8 @@ public final class RaftCore {
     private final Invariants invariants;
     private final Administration administration;
     private final Belonging belonging;
+    private final VotePromise promise;
+    private final Readiness readiness;
 
     /** As the other constructor, in a group whose members are those in the settings, for ever. */
     public RaftCore(Settings settings, long currentTerm, int votedFor, LogTerms log, long snapshotIndex,
@@ -72,7 +74,8 @@ public final class RaftCore {
         peers = new Peers(rows);
         electorate = new Electorate();
         founders = founders(settings);
-        group = new Group(state, rows, peers, electorate, configurations, effects, settings.storeId());
+        promise = new VotePromise(nowNs);
+        group = new Group(state, rows, peers, electorate, configurations, promise, effects, settings.storeId());
         election = new Election(state, log, rows, electorate, effects, random, settings, nowNs);
         franchise = new Franchise(state, log, rows, electorate, group, effects, settings);
         follower = new FollowerReplication(state, log, group, effects);
@@ -80,8 +83,9 @@ public final class RaftCore {
         ownDisk = new OwnDisk(log, peers, electorate, settings.diskStallNs(), settings.electionTimeoutNs(), nowNs);
         leadership =
             new Leadership(state, log, rows, peers, electorate, group, commitment, ownDisk, effects, settings);
-        roles = new Roles(state, effects, election, franchise, group, follower, leadership, settings.preVote());
-        voting = new Voting(state, log, effects, election, franchise, roles, settings.preVote());
+        roles = new Roles(state, effects, election, franchise, group, follower, leadership, promise, settings.preVote());
+        voting = new Voting(state, log, effects, election, franchise, roles, promise, settings.preVote());
+        readiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
         invariants = new Invariants(state, log, peers);
         administration = new Administration(state, leadership, invariants);
         belonging = new Belonging(state, rows, group, franchise, leadership, election);
@@ -89,8 +93,9 @@ public final class RaftCore {
 
     // ---- time, disk, clients ---------------------------------------------------------------------------------------
 
-    /** The beginning of a cycle, before its inputs. */
+    /** The beginning of a cycle, before its inputs. A group with a lease needs this call, or its promises never end. */
     public void onCycle(long nowNs) {
+        promise.onCycle(nowNs);
         election.onCycle(nowNs);
     }
 
@@ -131,7 +136,8 @@ public final class RaftCore {
         if (state.is(Role.LEADER)) {
             return leadership.dueNs(nowNs);
         }
-        return mayLead() ? election.deadlineNs() + ownDisk.handicapNs(nowNs) : forgetsLeaderNs();
+        return mayLead() ? Math.max(election.deadlineNs() + ownDisk.handicapNs(nowNs), promise.endNs())
+            : forgetsLeaderNs();
     }
 
     private long forgetsLeaderNs() {
@@ -174,6 +180,16 @@ public final class RaftCore {
     /** Takes how far the peer in this row of {@link Rows} has applied; {@link Long#MAX_VALUE} if it does not tell. */
     public void onPeerApplied(int row, long appliedIndex) {
         peers.appliedIndex[row] = appliedIndex;
+    }
+
+    /** Takes whether the peer in this row of {@link Rows} says {@link #isReadyToLead}. */
+    public void onPeerReady(int row, boolean ready) {
+        peers.ready[row] = ready;
+    }
+
+    /** Whether this server has a priority, a working disk and a state machine that keeps up. Ask in every cycle. */
+    public boolean isReadyToLead(long nowNs) {
+        return group.hasPriority() && readiness.isReady(nowNs);
     }
 
     /** Takes the measured round trip to the peer in this row of {@link Rows}. A leader's timers allow for it. */
@@ -238,6 +254,24 @@ public final class RaftCore {
         return leadership.readIndex();
     }
 
+    /** Returns the length of the group's lease by the newest configuration; 0 without one. */
+    public long leaseNs() {
+        return group.leaseNs();
+    }
+
+    /**
+     * Returns until when no later term can have a leader, or {@link Long#MIN_VALUE}. A read that was asked before a
+     * moment at which the lease is valid is linearizable once {@link #readIndex()} as of that moment is applied.
+     */
+    public long leaseEndNs() {
+        return state.is(Role.LEADER) ? leadership.lease().endNs() : Lease.NONE;
+    }
+
+    /** Ends the lease until a majority has echoed a new round, for a driver that doubts its clock. */
+    public void dropLease() {
+        leadership.lease().drop();
+    }
+
     // ---- RPCs (Figure 2) -------------------------------------------------------------------------------------------
 
     /** As below, from a candidate that does not say which directories are those of voters. */
@@ -262,6 +296,7 @@ public final class RaftCore {
     public void onTimeoutNow(int from, long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         begin();
         if (term == state.currentTerm && from == state.leaderId && mayLead() && group.isVoter()
+            && lastLogIndex == log.lastIndex() // a late call must not override the promises of a later lease
             && log.holds(lastLogIndex, lastLogTerm)) {
             roles.becomeCandidate(true, nowNs);
         }

@@ -9,10 +9,12 @@ final class Roles {
     private final Group group;
     private final FollowerReplication follower;
     private final Leadership leadership;
+    private final VotePromise promise;
     private final boolean preVoteIsOn;
 
     Roles(RaftState state, Effects effects, Election election, Franchise franchise, Group group,
-          FollowerReplication follower, Leadership leadership, boolean preVoteIsOn) {
+          FollowerReplication follower, Leadership leadership, VotePromise promise, boolean preVoteIsOn) {
+        this.promise = promise;
         this.group = group;
         this.state = state;
         this.effects = effects;
@@ -51,12 +53,14 @@ final class Roles {
             throw new SafetyViolation("server " + leaderId + " leads our own term " + state.currentTerm + " (§5.2)");
         }
         election.heardFromLeader(nowNs);
+        promise.make(group.leaseNs());
         if (state.leaderId != leaderId) { // only a follower has this one already
             group.onCalled();
             state.follow(leaderId);
             follower.resetForNewLeader();
             become(Role.FOLLOWER);
         }
+        leadership.onLeaderHeard(nowNs);
     }
 
     /** A leader stops leading within its term: the heartbeats that end here bring the next election about. */
@@ -72,8 +76,11 @@ final class Roles {
         become(Role.FOLLOWER);
     }
 
-    /** The election timeout has elapsed. */
+    /** The election timeout has elapsed. Hearing a leader ends a campaign, so the promise is checked only here. */
     void campaign(long nowNs) {
+        if (promise.holds()) {
+            return;
+        }
         if (!franchise.mayCampaign()) {
             election.restartTimer(nowNs);
         } else if (preVoteIsOn) {

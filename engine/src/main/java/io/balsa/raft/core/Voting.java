@@ -8,10 +8,12 @@ final class Voting {
     private final Election election;
     private final Franchise franchise;
     private final Roles roles;
+    private final VotePromise promise;
     private final boolean preVoteIsOn;
 
     Voting(RaftState state, LogTerms log, Effects effects, Election election, Franchise franchise, Roles roles,
-           boolean preVoteIsOn) {
+           VotePromise promise, boolean preVoteIsOn) {
+        this.promise = promise;
         this.state = state;
         this.log = log;
         this.effects = effects;
@@ -25,12 +27,14 @@ final class Voting {
                        boolean handOver, long nowNs) {
         if (preVote) {
             final boolean granted = franchise.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
+                && !promise.holds()
                 && wouldVote(term, lastLogIndex, lastLogTerm, nowNs);
             effects.sendVote(from, granted ? term : state.currentTerm, granted, true);
         } else if (!preVoteIsOn || term <= state.currentTerm || handOver || !election.leaderIsAlive(nowNs)) {
             final boolean newer = roles.enterTermIfNewer(term, nowNs);
             final int votedBefore = state.votedFor;
             final boolean granted = franchise.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
+                && (handOver || !promise.holds())
                 && grantVote(from, term, lastLogIndex, lastLogTerm, nowNs);
             if (granted && !state.voter) {
                 franchise.join();

@@ -36,6 +36,10 @@ final class Drain {
         return over.copy();
     }
 
+    boolean hasBegun() {
+        return begun;
+    }
+
     /** Called by the loop in every cycle. */
     void look() {
         if (begun && !over.isDone() && proposals.finishCommands()

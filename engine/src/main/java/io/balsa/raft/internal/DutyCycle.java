@@ -73,6 +73,7 @@ public final class DutyCycle {
         parts.inbox.at(nowNs);
         parts.reads.at(nowNs, parts.applier.appliedIndex());
         parts.outbox.hasApplied(parts.applier.appliedIndex());
+        parts.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
         int work = parts.transport.doWork();
         work += log.pollPersisted(onPersisted);
         work += parts.offLoop.deliver();

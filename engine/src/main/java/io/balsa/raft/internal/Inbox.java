@@ -451,7 +451,9 @@ public final class Inbox implements Transport.FrameHandler {
         final boolean voter = appendResult.voter() == BooleanType.YES && credentials.count(row);
         core.onPeerDiskFull(envelope.from(), appendResult.diskFull() == BooleanType.YES);
         final long heldIndex = Math.max(appendResult.matchIndex(), appendResult.lastLogIndex());
-        core.onPeerApplied(row, envelope.reserved() == 0 ? Long.MAX_VALUE : heldIndex - (envelope.reserved() - 1));
+        final long backlog = envelope.reserved() & ~Outbox.READY_TO_LEAD;
+        core.onPeerApplied(row, backlog == 0 ? Long.MAX_VALUE : heldIndex - (backlog - 1));
+        core.onPeerReady(row, (envelope.reserved() & Outbox.READY_TO_LEAD) != 0);
         if (voter) {
             checks.reported(row, appendResult.checkIndex(), appendResult.stateHash());
         }

@@ -108,6 +108,7 @@ public final class NodeRunner<R extends @Nullable Object> {
             nowNs(), this::nowNs, Runtime.getRuntime().maxMemory());
         cycle = new DutyCycle(parts);
         parts.callers.isolate();
+        parts.reads.compareWith(System::currentTimeMillis);
         status = cycle.status();
         metrics = NodeReports.metrics(parts, status);
         patienceNs = config.heartbeatInterval().toNanos() / 2;

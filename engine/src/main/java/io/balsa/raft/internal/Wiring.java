@@ -244,8 +244,8 @@ public final class Wiring<R> {
         handOvers = new HandOvers(core);
         final ForwardedChanges passedOn =
             new ForwardedChanges(core, links, credentials, outbox, config.heartbeatInterval().toNanos());
-        changes =
-            new Changes(core, configurations, registrar, upgrades, transport, log.maxCommandLength(), reads, passedOn);
+        changes = new Changes(core, configurations, registrar, upgrades, transport, log.maxCommandLength(),
+            config.electionTimeout(), reads, passedOn);
         drain = new Drain(proposals, submissions, streams, changes);
         peerChanges = new PeerChanges(core, links, outbox, changes);
 

@@ -2,6 +2,7 @@ package io.balsa.raft.spi;
 
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,15 +17,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  *  | version 1 | level 1 | count 2 | members, by id |
  *  member:     | id 2 | roles 1 | store 8 | length 2 | address, UTF-8 |
+ *  version 3 ends with | lease, ms 4 | priority 1, for each member |
  * </pre>
  *
  * {@code roles} adds up 1 for {@link Member#votes}, 2 for {@link Member#voted} and 4 for {@link Member#willVote}.
- * {@code version} is 1 up to level 2, and 2 above it: the programs of level 2 check only the version.
+ * {@code version} is 1 up to level 2, and 2 above it: the programs of level 2 check only the version. It is 3
+ * where there is a lease or a priority, which need {@link Levels#LEADER_POLICY}.
  *
  * @param level   which messages and formats all members know, see {@link Levels}
  * @param members 63 at most
+ * @param lease   how long a member that has heard the leader helps to elect no other, in whole milliseconds; zero for a
+ *                group without leases
  */
-public record Membership(int level, List<Member> members) {
+public record Membership(int level, List<Member> members, Duration lease) {
     /**
      * Level 2, the highest of the versions that had no other name for it.
      *
@@ -39,7 +44,8 @@ public record Membership(int level, List<Member> members) {
 
     private static final int FIRST_VERSION = 1;
     private static final int LAST_LEVEL_OF_FIRST_VERSION = 2;
-    private static final int VERSION = 2;
+    private static final int PLAIN_VERSION = 2;
+    private static final int VERSION = 3;
     private static final int HEADER = 4;
     private static final int FIXED_MEMBER = 13;
     private static final int VOTES = 1;
@@ -54,6 +60,15 @@ public record Membership(int level, List<Member> members) {
         require(members.size() <= MOST_MEMBERS, "members: at most " + MOST_MEMBERS + ", not " + members.size());
         require(members.stream().mapToInt(Member::id).distinct().count() == members.size(),
             "members: each id once, not " + members.stream().map(Member::id).toList());
+        require(!lease.isNegative() && lease.compareTo(Duration.ofMillis(Integer.MAX_VALUE)) <= 0
+            && lease.getNano() % 1_000_000 == 0, "lease: zero or whole milliseconds, below 24 days, not " + lease);
+        require(level >= Levels.LEADER_POLICY || !hasPolicy(members, lease),
+            "a lease or a priority needs level " + Levels.LEADER_POLICY + ", not " + level);
+    }
+
+    /** Lists the members of a group without leases. */
+    public Membership(int level, List<Member> members) {
+        this(level, members, Duration.ZERO);
     }
 
     /**
@@ -66,27 +81,40 @@ public record Membership(int level, List<Member> members) {
      * @param willVote whether it will vote once the newcomers have caught up
      * @param store    the {@link Storage.Identity#storeId} of its directory, or {@link #ANY_STORE}
      * @param address  where its peers find it, as their {@link Transport} understands it; empty where they know anyway
+     * @param priority 0 to 255; a leader hands over to a voter with a higher one
      */
-    public record Member(int id, boolean votes, boolean voted, boolean willVote, long store, String address) {
+    public record Member(int id, boolean votes, boolean voted, boolean willVote, long store, String address,
+                         int priority) {
         public Member {
             require(id >= 0 && id <= 0xFFFF, "member ids are 0 to 65535, not " + id);
             require(holdsAddress(address),
                 "the address of member " + id + " has more than " + LONGEST_ADDRESS + " bytes: " + address);
+            require(priority >= 0 && priority <= 0xFF, "the priority of member " + id + ": 0 to 255, not " + priority);
+        }
+
+        /** Describes a member of priority 0. */
+        public Member(int id, boolean votes, boolean voted, boolean willVote, long store, String address) {
+            this(id, votes, voted, willVote, store, address, 0);
         }
 
         /** Returns the same member with other roles. */
         public Member with(boolean nowVotes, boolean thenVoted, boolean thenVotes) {
-            return new Member(id, nowVotes, thenVoted, thenVotes, store, address);
+            return new Member(id, nowVotes, thenVoted, thenVotes, store, address, priority);
         }
 
         /** Returns the same member in another directory. */
         public Member withStore(long newStore) {
-            return new Member(id, votes, voted, willVote, newStore, address);
+            return new Member(id, votes, voted, willVote, newStore, address, priority);
         }
 
         /** Returns the same member at another address. */
         public Member withAddress(String newAddress) {
-            return new Member(id, votes, voted, willVote, store, newAddress);
+            return new Member(id, votes, voted, willVote, store, newAddress, priority);
+        }
+
+        /** Returns the same member with another priority. */
+        public Member withPriority(int newPriority) {
+            return new Member(id, votes, voted, willVote, store, address, newPriority);
         }
 
         private int roles() {
@@ -119,16 +147,27 @@ public record Membership(int level, List<Member> members) {
 
     /** Returns the same members at another level. */
     public Membership withLevel(int newLevel) {
-        return new Membership(newLevel, members);
+        return new Membership(newLevel, members, lease);
+    }
+
+    /** Returns other members at the same level and with the same lease. */
+    public Membership withMembers(List<Member> newMembers) {
+        return new Membership(level, newMembers, lease);
+    }
+
+    private static boolean hasPolicy(List<Member> members, Duration lease) {
+        return !lease.isZero() || members.stream().anyMatch(member -> member.priority > 0);
     }
 
     public byte[] encode() {
-        int length = HEADER;
+        final int version =
+            hasPolicy(members, lease) ? VERSION : level <= LAST_LEVEL_OF_FIRST_VERSION ? FIRST_VERSION : PLAIN_VERSION;
+        int length = HEADER + (version == VERSION ? Integer.BYTES + members.size() : 0);
         for (final Member member : members) {
             length += FIXED_MEMBER + member.address.getBytes(StandardCharsets.UTF_8).length;
         }
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
-        bytes.putByte(0, (byte) (level <= LAST_LEVEL_OF_FIRST_VERSION ? FIRST_VERSION : VERSION));
+        bytes.putByte(0, (byte) version);
         bytes.putByte(1, (byte) level);
         bytes.putShort(2, (short) members.size(), ORDER);
         int at = HEADER;
@@ -140,6 +179,12 @@ public record Membership(int level, List<Member> members) {
             bytes.putShort(at + 11, (short) address.length, ORDER);
             bytes.putBytes(at + FIXED_MEMBER, address);
             at += FIXED_MEMBER + address.length;
+        }
+        if (version == VERSION) {
+            bytes.putInt(at, (int) lease.toMillis(), ORDER);
+            for (int i = 0; i < members.size(); i++) {
+                bytes.putByte(at + Integer.BYTES + i, (byte) members.get(i).priority);
+            }
         }
         return bytes.byteArray();
     }
@@ -179,8 +224,15 @@ public record Membership(int level, List<Member> members) {
                 bytes.getStringWithoutLengthUtf8(at + FIXED_MEMBER, addressLength)));
             at += FIXED_MEMBER + addressLength;
         }
-        requireWhole(at == offset + length);
-        return new Membership(level, members);
+        if (bytes.getByte(offset) < VERSION) {
+            requireWhole(at == offset + length);
+            return new Membership(level, members);
+        }
+        requireWhole(at + Integer.BYTES + count == offset + length);
+        for (int i = 0; i < count; i++) {
+            members.set(i, members.get(i).withPriority(bytes.getByte(at + Integer.BYTES + i) & 0xFF));
+        }
+        return new Membership(level, members, Duration.ofMillis(bytes.getInt(at, ORDER)));
     }
 
     private static void requireWhole(boolean whole) {

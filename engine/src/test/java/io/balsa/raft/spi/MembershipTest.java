@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -49,10 +50,10 @@ class MembershipTest {
         }
         final byte[] longer = HexFormat.of().parseHex(BYTES + "00");
         assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(longer), 0, longer.length));
-        bytes[0] = 3;
+        bytes[0] = 4;
         final RaftException newer =
             assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
-        assertTrue(newer.getMessage().contains("version 3"), newer.getMessage());
+        assertTrue(newer.getMessage().contains("version 4"), newer.getMessage());
         assertTrue(newer.getMessage().contains("start the program"), newer.getMessage());
     }
 
@@ -65,6 +66,23 @@ class MembershipTest {
                 HexFormat.of().formatHex(bytes));
             assertEquals(MEMBERS.withLevel(level), Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
         }
+    }
+
+    @Test
+    @DisplayName("a lease or a priority is written in version 3, and only from level 5 on")
+    void aLeaseAndPrioritiesAreOfTheThirdVersion() {
+        final Membership members = new Membership(Levels.LEADER_POLICY, MEMBERS.members().stream()
+            .map(member -> member.withPriority(member.id() & 0xFF)).toList(), Duration.ofMillis(250));
+        final byte[] bytes = members.encode();
+        assertEquals("0305" + BYTES.substring(4) + "fa000000" + "0103ff", HexFormat.of().formatHex(bytes));
+        assertEquals(members, Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        for (int length = 0; length < bytes.length; length++) {
+            final int cut = length;
+            assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(bytes), 0, cut));
+        }
+        assertThrows(IllegalArgumentException.class, () -> members.withLevel(Levels.LEADER_POLICY - 1));
+        bytes[bytes.length - 4] = -1;
+        assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
     }
 
     @Test

@@ -13,7 +13,9 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Feed;
+import io.balsa.raft.LookOutcome;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
@@ -125,6 +127,11 @@ public final class TypedNode<C, R> implements AutoCloseable {
      */
     public <T extends @Nullable Object> T read(Supplier<T> function, Duration timeout) {
         return node.read(function, timeout);
+    }
+
+    /** As {@link RaftNode#look(Supplier, Reading, Duration)}, for a read by lease or of a bounded age. */
+    public <T extends @Nullable Object> LookOutcome<T> look(Supplier<T> function, Reading reading, Duration timeout) {
+        return node.look(function, reading, timeout);
     }
 
     /** As {@link BackupFile#save}; {@link io.balsa.node.Restore} founds a new group from the file. */

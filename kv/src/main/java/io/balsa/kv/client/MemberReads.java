@@ -33,7 +33,7 @@ public final class MemberReads implements AutoCloseable {
     }
 
     public void choose(Reading chosen) {
-        reading = chosen;
+        reading = chosen.equals(Reading.LEASE) ? Reading.LEADER : chosen; // the store has no leases
     }
 
     /** Notes a write of this client, which reads of a bounded age must show. */

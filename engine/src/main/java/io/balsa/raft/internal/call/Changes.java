@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.call;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +29,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.ChangeKind;
 
 /**
  * Queues membership changes and reports their outcomes. The leader goes on with a change whether or not its caller
@@ -45,6 +47,7 @@ public final class Changes {
     private final Upgrades upgrades;
     private final Transport transport;
     private final int longestEntry;
+    private final Duration electionTimeout;
     private final Reads reads;
     private final ForwardedChanges forwarded;
     private final Mailbox<Asked> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
@@ -57,7 +60,7 @@ public final class Changes {
     private volatile long turn = ANY_TURN + 1;
 
     private static final class Asked {
-        private final Change change;
+        private final ChangeFields change;
         private final long turn;
         private final CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
         /** Whether an entry was written for it. */
@@ -67,7 +70,7 @@ public final class Changes {
         /** What a remote sender saw; null for all other callers. */
         private ChangeFence fence;
 
-        private Asked(Change change, long turn) {
+        private Asked(ChangeFields change, long turn) {
             this.change = change;
             this.turn = turn;
         }
@@ -75,7 +78,9 @@ public final class Changes {
 
     /** @param longestEntry the greatest length of an entry that the log takes */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
-                   Transport transport, int longestEntry, Reads reads, ForwardedChanges forwarded) {
+                   Transport transport, int longestEntry, Duration electionTimeout, Reads reads,
+                   ForwardedChanges forwarded) {
+        this.electionTimeout = electionTimeout;
         this.reads = reads;
         this.forwarded = forwarded;
         this.core = core;
@@ -93,7 +98,16 @@ public final class Changes {
 
     /** As {@link #ask(Change)}; with a fence it is not passed on, and begins only while the fence holds. */
     public CompletableFuture<ChangeOutcome> ask(Change change, ChangeFence fence) {
-        Objects.requireNonNull(ChangeFields.of(change).address(), "address"); // here, or it would stop the loop
+        return ask(ChangeFields.of(change), fence);
+    }
+
+    /** As {@link #ask(Change)}, also for a lease or priorities. */
+    public CompletableFuture<ChangeOutcome> ask(ChangeFields change) {
+        return ask(change, null);
+    }
+
+    private CompletableFuture<ChangeOutcome> ask(ChangeFields change, ChangeFence fence) {
+        Objects.requireNonNull(change.address(), "address"); // here, or it would stop the loop
         final Asked one = new Asked(change, ANY_TURN);
         one.fence = fence;
         unanswered.incrementAndGet(); // first, so that a stop either refuses this change or waits for it
@@ -136,7 +150,7 @@ public final class Changes {
     }
 
     /** Takes a peer's change. It ends as {@code NotLeader}, without effect, if the turn rises before it has begun. */
-    CompletableFuture<ChangeOutcome> askInTurn(Change change) {
+    CompletableFuture<ChangeOutcome> askInTurn(ChangeFields change) {
         final Asked one = new Asked(change, turn);
         waiting.add(one);
         return one.outcome;
@@ -209,7 +223,7 @@ public final class Changes {
             return index <= core.commitIndex() && (one.begun || stillLeads(one))
                 && one.outcome.complete(new ChangeOutcome.Done(index, newest.membership()));
         }
-        if (one.change instanceof Change.Cancel && newest.outgoing().length > 0) {
+        if (one.change.kind() == ChangeKind.CANCEL && newest.outgoing().length > 0) {
             return one.outcome.complete(new ChangeOutcome.Refused("it is too late to cancel: nodes "
                 + Arrays.toString(newest.voters())
                 + " vote already; wait for this change, then make the opposite one"));
@@ -230,8 +244,8 @@ public final class Changes {
     }
 
     /** An upgrade ends at the newest level of this node, whose storage may know fewer than its program. */
-    private boolean isDone(Change change, Members newest) {
-        return change instanceof Change.Upgrade ? newest.level() >= Math.max(upgrades.target(), Levels.MEMBERS)
+    private boolean isDone(ChangeFields change, Members newest) {
+        return change.kind() == ChangeKind.UPGRADE ? newest.level() >= Math.max(upgrades.target(), Levels.MEMBERS)
             : change.isDone(newest.membership());
     }
 
@@ -241,20 +255,29 @@ public final class Changes {
     }
 
     private void begin(Asked one, Members newest, long nowNs) {
-        if (one.change instanceof Change.Upgrade) {
+        if (one.change.kind() == ChangeKind.UPGRADE) {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
             refuseIf(!reasons.isEmpty(), "the group stays at level " + newest.level() + ": "
                 + String.join(", ", reasons) + "; start the newest program on all nodes, then ask again");
             write(one, registrar.at(upgrades.target()), nowNs);
             return;
         }
+        if (one.change.isPolicy()) {
+            refuseIf(newest.level() < Levels.LEADER_POLICY, ForwardedChanges.NEEDS_UPGRADE);
+            final Members wanted = new Members(one.change.from(newest.membership()));
+            refuseIf(one.change.kind() == ChangeKind.LEASE && wanted.leaseNs() > electionTimeout.toNanos(),
+                "a lease of " + wanted.membership().lease().toMillis() + " ms would delay elections; choose at most the"
+                    + " election timeout, " + electionTimeout.toMillis() + " ms");
+            write(one, wanted, nowNs);
+            return;
+        }
         refuseIf(newest.level() < Levels.MEMBERS, "the group is at level " + newest.level()
             + ", which knows no change of members; upgrade it first, when all nodes run the newest program");
         final boolean waits = newest.next().length > 0;
-        refuseIf(waits && !(one.change instanceof Change.Cancel) && !sameEnd(one.change, newest),
+        refuseIf(waits && one.change.kind() != ChangeKind.CANCEL && !sameEnd(one.change, newest),
             "another change is under way, from voters " + Arrays.toString(newest.voters()) + " to "
                 + Arrays.toString(newest.next()) + ", and waits for a newcomer to catch up; wait for it, or cancel it");
-        if (waits && !(one.change instanceof Change.Cancel)) {
+        if (waits && one.change.kind() != ChangeKind.CANCEL) {
             one.begun = true; // somebody else has asked for the same
             return;
         }
@@ -274,12 +297,12 @@ public final class Changes {
         final Members oldest = (Members) configurations.at(index);
         final Predicate<Member> stays = oldest.next().length == 0 ? member -> oldest.isMember(member.id())
             : member -> oldest.knowsStoreOf(member.id());
-        return new Membership(learning.level(), learning.members().stream()
+        return learning.withMembers(learning.members().stream()
             .map(member -> !member.votes() && stays.test(member) ? member.with(false, false, false) : member)
             .toList());
     }
 
-    private static boolean sameEnd(Change change, Members newest) {
+    private static boolean sameEnd(ChangeFields change, Members newest) {
         return change.isDone(newest.joint().settled().membership());
     }
 

@@ -3,7 +3,6 @@ package io.balsa.raft.internal.call;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.core.RaftCore;
@@ -25,6 +24,9 @@ import io.balsa.raft.wire.ChangeVerdict;
  * and undone since, so the caller is told instead. Belongs to the loop.
  */
 public final class ForwardedChanges {
+    static final String NEEDS_UPGRADE = "a lease and priorities need level " + Levels.LEADER_POLICY
+        + ": start the newest program on all nodes, then run `member upgrade` or ask for Change.upgrade()";
+
     private final RaftCore core;
     private final Links links;
     private final Credentials credentials;
@@ -60,13 +62,14 @@ public final class ForwardedChanges {
     }
 
     /** Takes a change, or answers at once where no leader can be asked. */
-    void ask(Change change, CompletableFuture<ChangeOutcome> outcome) {
-        final ChangeFields fields = ChangeFields.of(change);
+    void ask(ChangeFields fields, CompletableFuture<ChangeOutcome> outcome) {
         final int row = leaderRow();
         if (row < 0 || !links.isKnown(row) || credentials.speaks(row) < Levels.FORWARDED_CHANGES
             || core.belonging().isOut()) {
             outcome.complete(new ChangeOutcome.NotLeader(core.leaderId()));
-        } else if (!Membership.holdsAddress(fields.address())) {
+        } else if (fields.isPolicy() && credentials.speaks(row) < Levels.LEADER_POLICY) {
+            outcome.complete(new ChangeOutcome.Refused(NEEDS_UPGRADE));
+        } else if (!fields.isPolicy() && !Membership.holdsAddress(fields.address())) {
             outcome.complete(new ChangeOutcome.Refused(
                 "the address of member " + fields.member() + " is too long: " + fields.address()));
         } else {

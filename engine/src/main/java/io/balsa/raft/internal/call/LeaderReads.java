@@ -39,6 +39,15 @@ final class LeaderReads {
             callers.notReadable(aSlot, Outcome.Reason.NOT_LEADER, core.leaderId());
             return;
         }
+        add(aSlot, aTicket);
+    }
+
+    /** Takes a read that needs no round. */
+    void admit(int aSlot) {
+        add(aSlot, confirmedRound);
+    }
+
+    private void add(int aSlot, long aTicket) {
         final int at = (int) tail++ & mask;
         ticket[at] = aTicket;
         readIndex[at] = core.readIndex();

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
@@ -57,7 +56,7 @@ public final class PeerChanges {
 
     /** Takes a peer's frame, which ends at {@code end}. Returns false if it is malformed. */
     public boolean onRequest(int row, ChangeRequestDecoder frame, int end) {
-        final Optional<Change> change = ChangeFields.read(frame, end);
+        final Optional<ChangeFields> change = ChangeFields.read(frame, end);
         if (change.isPresent() && leadsIn(frame.term())) { // else its sender learns of another term, and stops asking
             take(row, frame, change.get());
         }
@@ -68,7 +67,7 @@ public final class PeerChanges {
         return core.role() == Role.LEADER && core.currentTerm() == term;
     }
 
-    private void take(int row, ChangeRequestDecoder frame, Change change) {
+    private void take(int row, ChangeRequestDecoder frame, ChangeFields change) {
         final int peer = links.id(row);
         requests.removeIf(request -> request.peer == peer && (request.term != frame.term()
             || request.boot != frame.envelope().fromBoot() || request.ticket < frame.firstOpen()) && drop(request));

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.call;
 
+import java.util.function.LongSupplier;
+
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.core.Configurations;
@@ -20,6 +22,7 @@ public final class Reads {
     private final Callers callers;
     private final Freshness freshness = new Freshness();
     private final LeaderReads atLeader;
+    private final LeaseReads leased;
     private final AgedReads aged;
     private final ReadIndexRequests requests;
     private final ReadAnswers answers;
@@ -37,6 +40,7 @@ public final class Reads {
         this.callers = callers;
         recoveredIndex = core.commitIndex();
         atLeader = new LeaderReads(core, callers);
+        leased = new LeaseReads(core, callers);
         aged = new AgedReads(freshness, callers);
         requests = new ReadIndexRequests(core, links, outbox, callers, freshness, heartbeatNs, 2 * electionTimeoutNs);
         answers = new ReadAnswers(core, links, outbox);
@@ -45,8 +49,19 @@ public final class Reads {
     /** Makes room for so many reads, a power of two. */
     void widen(int capacity) {
         atLeader.widen(capacity);
+        leased.widen(capacity);
         aged.widen(capacity);
         requests.widen(capacity);
+    }
+
+    /** Has the lease dropped when this wall clock and the clock of the cycles part. Before the first cycle. */
+    public void compareWith(LongSupplier wallClockMillis) {
+        leased.compareWith(wallClockMillis);
+    }
+
+    /** As {@link RaftCore#leaseEndNs}. */
+    public long leaseEndNs() {
+        return core.leaseEndNs();
     }
 
     /** A cycle begins. */
@@ -54,6 +69,7 @@ public final class Reads {
         nowNs = cycleNowNs;
         appliedIndex = anAppliedIndex;
         aged.look(nowNs, appliedIndex, requests);
+        leased.look(nowNs, appliedIndex, atLeader);
     }
 
     /**
@@ -74,6 +90,8 @@ public final class Reads {
             } else {
                 callers.readable(slot, appliedIndex);
             }
+        } else if (maxAgeNs == Reading.LEASE.maxAgeNs() && core.leaseNs() > 0) {
+            leased.ask(slot);
         } else if (maxAgeNs < 0 || !othersAnswer()) {
             atLeader.ask(slot);
         } else if (maxAgeNs > 0) {
@@ -131,11 +149,13 @@ public final class Reads {
         for (; anAppliedIndex >= recoveredIndex && !early.isEmpty(); served++) {
             callers.readable(early.pollInt(), anAppliedIndex);
         }
+        served += leased.serve(anAppliedIndex);
         return served + atLeader.serve(anAppliedIndex) + requests.serve(anAppliedIndex);
     }
 
     public void leadershipLost(int leaderId) {
         atLeader.leadershipLost(leaderId);
+        leased.leadershipLost(leaderId);
         requests.leadershipLost();
         answers.leadershipLost();
     }
@@ -145,6 +165,7 @@ public final class Reads {
             callers.notReadable(early.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
         }
         atLeader.stop();
+        leased.stop();
         aged.stop();
         requests.stop();
     }

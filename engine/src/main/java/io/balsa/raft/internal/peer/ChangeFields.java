@@ -1,14 +1,44 @@
 package io.balsa.raft.internal.peer;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import io.balsa.raft.Change;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.wire.ChangeKind;
 import io.balsa.raft.wire.ChangeRequestDecoder;
 import io.balsa.raft.wire.ChangeRequestEncoder;
 
-/** Holds a {@link Change} as its message does. Fields that its kind lacks are 0 or empty. */
+/**
+ * Holds a {@link Change}, a lease or priorities as the message does. Fields that its kind lacks are 0 or empty. A lease
+ * has its milliseconds in {@code member}; priorities are lines such as {@code 0=2} in {@code address}.
+ */
 public record ChangeFields(ChangeKind kind, int member, int leaving, String address) {
+    private static final Pattern PRIORITIES =
+        Pattern.compile("(\\d{1,5}=\\d{1,3}\n){0," + Membership.MOST_MEMBERS + "}");
+
+    /** Returns a change of the lease, or throws an {@link IllegalArgumentException} for a length that none can have. */
+    public static ChangeFields ofLease(Duration length) {
+        final Membership checked = new Membership(Levels.LEADER_POLICY, List.of(), length);
+        return new ChangeFields(ChangeKind.LEASE, (int) checked.lease().toMillis(), 0, "");
+    }
+
+    /** Returns a change of the priorities, or throws an {@link IllegalArgumentException} for a number out of range. */
+    public static ChangeFields ofPriorities(Map<Integer, Integer> priorities) {
+        final Membership checked = new Membership(Levels.LEADER_POLICY, priorities.entrySet().stream()
+            .map(one -> new Member(one.getKey(), true, false, false, Membership.ANY_STORE, "", one.getValue()))
+            .toList());
+        return new ChangeFields(ChangeKind.PRIORITIES, 0, 0, checked.members().stream()
+            .map(one -> one.id() + "=" + one.priority() + "\n").collect(Collectors.joining()));
+    }
+
     public static ChangeFields of(Change change) {
         return switch (change) {
             case Change.Add add -> new ChangeFields(ChangeKind.ADD, add.id(), 0, add.address());
@@ -26,21 +56,72 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
     }
 
     /** Reads the change of a frame that ends at {@code end}; empty if the frame is malformed. */
-    public static Optional<Change> read(ChangeRequestDecoder request, int end) {
+    public static Optional<ChangeFields> read(ChangeRequestDecoder request, int end) {
         final int offset = request.limit() + ChangeRequestDecoder.addressHeaderLength();
-        if (offset > end || request.addressLength() > end - offset || request.kindRaw() > ChangeKind.UPGRADE.value()) {
+        if (offset > end || request.addressLength() > end - offset
+            || request.kindRaw() > ChangeKind.PRIORITIES.value()) {
             return Optional.empty();
         }
-        final String address = request.address();
-        return Optional.ofNullable(switch (request.kind()) {
-            case ADD -> Change.add(request.member(), address);
-            case ADD_LEARNER -> Change.addLearner(request.member(), address);
-            case REPLACE -> Change.replace(request.leaving(), request.member(), address);
-            case REMOVE -> Change.remove(request.member());
-            case MOVE -> Change.move(request.member(), address);
+        final ChangeFields read =
+            new ChangeFields(request.kind(), request.member(), request.leaving(), request.address());
+        return read.kind != ChangeKind.PRIORITIES || PRIORITIES.matcher(read.address).matches() ? Optional.of(read)
+            : Optional.empty();
+    }
+
+    /** Whether it sets the lease or the priorities, which leaves the members as they are. */
+    public boolean isPolicy() {
+        return kind == ChangeKind.LEASE || kind == ChangeKind.PRIORITIES;
+    }
+
+    /** As {@link Change#isDone}. */
+    public boolean isDone(Membership now) {
+        return switch (kind) {
+            case LEASE -> now.lease().toMillis() == member;
+            case PRIORITIES -> {
+                final Map<Integer, Integer> wanted = priorities();
+                yield wanted.keySet().stream().allMatch(id -> now.find(id).isPresent())
+                    && now.members().stream().allMatch(one -> one.priority() == wanted.getOrDefault(one.id(), 0));
+            }
+            default -> change().isDone(now);
+        };
+    }
+
+    /** As {@link Change#from}. */
+    public Membership from(Membership now) {
+        return switch (kind) {
+            case LEASE -> new Membership(now.level(), now.members(), Duration.ofMillis(member));
+            case PRIORITIES -> {
+                final Map<Integer, Integer> wanted = priorities();
+                for (final int id : wanted.keySet()) {
+                    if (now.find(id).isEmpty()) {
+                        throw new IllegalArgumentException("node " + id + " is no member: those are "
+                            + now.members().stream().map(Member::id).toList());
+                    }
+                }
+                yield now.withMembers(
+                    now.members().stream().map(one -> one.withPriority(wanted.getOrDefault(one.id(), 0))).toList());
+            }
+            default -> change().from(now);
+        };
+    }
+
+    private Map<Integer, Integer> priorities() {
+        final Map<Integer, Integer> priorities = new TreeMap<>();
+        address.lines().map(line -> line.split("=", 2))
+            .forEach(pair -> priorities.put(Integer.valueOf(pair[0]), Integer.valueOf(pair[1])));
+        return priorities;
+    }
+
+    private Change change() {
+        return switch (kind) {
+            case ADD -> Change.add(member, address);
+            case ADD_LEARNER -> Change.addLearner(member, address);
+            case REPLACE -> Change.replace(leaving, member, address);
+            case REMOVE -> Change.remove(member);
+            case MOVE -> Change.move(member, address);
             case CANCEL -> Change.cancel();
             case UPGRADE -> Change.upgrade();
-            case NULL_VAL -> null;
-        });
+            case LEASE, PRIORITIES, NULL_VAL -> throw new IllegalStateException(kind + " changes no members");
+        };
     }
 }

@@ -68,6 +68,9 @@ public final class Outbox implements Rows.Table {
     /** In the reserved field of a Forward, which older programs leave 0: the sender reads a ForwardRefusal. */
     public static final long TAKES_REFUSAL = 1;
 
+    /** In the reserved field of an AppendResult, above the backlog. Only a member with a priority sets it. */
+    public static final long READY_TO_LEAD = 1L << 31;
+
     private static final int ENTRY_OVERHEAD = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength()
         + AppendEntriesEncoder.EntriesEncoder.commandHeaderLength();
 
@@ -119,6 +122,7 @@ public final class Outbox implements Rows.Table {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
     private boolean diskFull;
+    private boolean readyToLead;
     private long appliedIndex;
     private long helloFlags;
     private long refused;
@@ -361,12 +365,17 @@ public final class Outbox implements Rows.Table {
         appliedIndex = index;
     }
 
+    /** Said with every answer to a leader. */
+    public void isReadyToLead(boolean ready) {
+        readyToLead = ready;
+    }
+
     /**
-     * Returns how many entries up to this index wait to be applied, plus one, since older programs send 0. The
-     * envelope's reserved field has 32 bits, too few for an index.
+     * Returns how many entries up to this index wait to be applied, plus one, since older programs send 0; and
+     * {@link #READY_TO_LEAD}. The envelope's reserved field has 32 bits, too few for an index.
      */
     private long backlog(long heldIndex) {
-        return 1 + Math.clamp(heldIndex - appliedIndex, 0, EnvelopeEncoder.reservedMaxValue() - 1);
+        return 1 + Math.clamp(heldIndex - appliedIndex, 0, READY_TO_LEAD - 2) + (readyToLead ? READY_TO_LEAD : 0);
     }
 
     /**

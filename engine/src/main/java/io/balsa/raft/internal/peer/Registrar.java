@@ -86,7 +86,7 @@ public final class Registrar {
     }
 
     private Members known(Members members, boolean withAddresses) {
-        return new Members(new Membership(members.level(), members.membership().members().stream()
+        return new Members(members.membership().withMembers(members.membership().members().stream()
             .map(member -> known(member, withAddresses)).toList()));
     }
 

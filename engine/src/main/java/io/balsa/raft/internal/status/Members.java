@@ -100,6 +100,16 @@ public final class Members implements Configuration {
     }
 
     @Override
+    public long leaseNs() {
+        return membership.lease().toNanos();
+    }
+
+    @Override
+    public int priorityOf(int server) {
+        return membership.find(server).map(Member::priority).orElse(0);
+    }
+
+    @Override
     public Members joint() {
         return with(membership.members().stream()
             .map(member -> member.with(member.willVote(), member.votes(), false)).toList());
@@ -112,7 +122,7 @@ public final class Members implements Configuration {
     }
 
     private Members with(List<Member> members) {
-        return new Members(new Membership(membership.level(), members));
+        return new Members(membership.withMembers(members));
     }
 
     @Override

@@ -1,0 +1,101 @@
+package io.balsa.raft.core;
+
+import java.util.Arrays;
+
+/**
+ * Says until when no later term can have a leader, so that this one may read without a round (thesis §6.4.1). A
+ * follower that echoes a round has made a {@link VotePromise} after that round began. The lease ends nine tenths of the
+ * promised length after the newest round that a majority has echoed; the last tenth is for clocks of different rates.
+ */
+final class Lease implements Rows.Table {
+    static final long NONE = Long.MIN_VALUE;
+
+    private final RaftState state;
+    private final LogTerms log;
+    private final Peers peers;
+    private final Electorate electorate;
+    private final Group group;
+    private final Rounds rounds;
+    private final Effects effects;
+    /** Unlike the table of {@link Rounds}, this one holds only rounds that were really echoed. */
+    private final long[] promised = new long[Rows.MAX];
+    /** The configuration under which the table was filled. */
+    private long configurationIndex;
+    private long firstIndexOfTerm;
+    /** Where the log ended at the last TimeoutNow of this term; 0 before the first. */
+    private long calledIndex;
+    /** Rounds up to this one give no lease. */
+    private long droppedRound;
+
+    Lease(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, Group group, Rounds rounds,
+          Effects effects) {
+        this.state = state;
+        this.log = log;
+        this.peers = peers;
+        this.electorate = electorate;
+        this.group = group;
+        this.rounds = rounds;
+        this.effects = effects;
+        rows.register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        promised[row] = NONE;
+    }
+
+    /** This server has just been elected. */
+    void begin(long firstIndex) {
+        firstIndexOfTerm = firstIndex;
+        calledIndex = 0;
+        Arrays.fill(promised, NONE);
+    }
+
+    /**
+     * Counts a success if its sender knows the length of the lease. That takes the newest configuration, and an entry
+     * of this term: until then its log may end with a configuration of a deposed leader.
+     */
+    void onSuccess(int row, long round, long matchIndex) {
+        if (group.leaseNs() == 0) {
+            return;
+        }
+        if (configurationIndex != group.newestIndex()) {
+            configurationIndex = group.newestIndex();
+            Arrays.fill(promised, NONE);
+        }
+        if (matchIndex >= Math.max(configurationIndex, firstIndexOfTerm) && round <= rounds.current()) {
+            promised[row] = Math.max(promised[row], round);
+        }
+    }
+
+    /** Ends the lease before a TimeoutNow is sent, which overrides the promises however late it arrives. */
+    void onTimeoutNow() {
+        calledIndex = log.lastIndex();
+    }
+
+    /**
+     * Appends a no-op after a failed hand-over, unless another entry has followed. The server that was called campaigns
+     * only with the log of that moment, so it cannot win once a later entry is committed.
+     */
+    void recover() {
+        if (calledIndex == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppend(group.newest())) {
+            log.append(state.currentTerm, 1);
+            effects.appendNoOp(log.lastIndex(), state.currentTerm);
+        }
+    }
+
+    /** Ends the lease until a round that begins after this call is echoed. */
+    void drop() {
+        droppedRound = rounds.current();
+    }
+
+    /** Returns when the lease ends, or {@link #NONE}. */
+    long endNs() {
+        final boolean isCurrent = configurationIndex == group.newestIndex() || electorate.others() == 0;
+        if (group.leaseNs() == 0 || !isCurrent || state.commitIndex <= calledIndex) {
+            return NONE;
+        }
+        final long round = electorate.reached(promised, peers.counts, rounds.current());
+        return round <= droppedRound ? NONE : round + group.leaseNs() / 10 * 9;
+    }
+}

@@ -1,0 +1,91 @@
+package io.balsa.raft.core;
+
+import java.util.Arrays;
+
+/**
+ * Chooses the voter that a leader hands over to by itself: the one of highest priority above its own that has been
+ * ready for ten election timeouts. Votes ignore priorities, so a group elects as fast while its favourite is down.
+ *
+ * <p>Each attempt doubles the wait for that voter, up to five minutes, until this server has seen it lead for ten
+ * timeouts. So a favourite that cannot win, or falls as soon as it leads, pauses the group less and less often.
+ */
+final class Priorities implements Rows.Table {
+    private static final int TIMEOUTS = 10;
+    private static final long LONGEST_WAIT_NS = 300_000_000_000L;
+    private static final long NOT_READY = Long.MAX_VALUE;
+
+    private final RaftState state;
+    private final Rows rows;
+    private final Peers peers;
+    private final Group group;
+    private final CatchUp catchUp;
+    private final long firstWaitNs;
+    private final long[] readySinceNs = new long[Rows.MAX];
+    private final long[] waitNs = new long[Rows.MAX];
+    private long watchedRows;
+    private long followedTerm;
+    private long followedSinceNs;
+
+    Priorities(RaftState state, Rows rows, Peers peers, Group group, CatchUp catchUp, long timeoutNs) {
+        this.state = state;
+        this.rows = rows;
+        this.peers = peers;
+        this.group = group;
+        this.catchUp = catchUp;
+        firstWaitNs = TIMEOUTS * timeoutNs;
+        rows.register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        readySinceNs[row] = NOT_READY;
+        waitNs[row] = firstWaitNs;
+    }
+
+    /** This server has just been elected. */
+    void begin() {
+        Arrays.fill(readySinceNs, NOT_READY);
+    }
+
+    /** Returns the row of the voter that should lead now, or -1. A leader asks in every cycle. */
+    int due(long nowNs) {
+        if (watchedRows != group.preferredRows()) {
+            watchedRows = group.preferredRows();
+            begin();
+        }
+        int best = -1;
+        for (long rest = watchedRows; rest != 0; rest &= rest - 1) {
+            final int row = Long.numberOfTrailingZeros(rest);
+            catchUp.follow(row, nowNs);
+            final boolean isReady = peers.ready[row] && peers.counts[row] && catchUp.isClose(row, nowNs);
+            readySinceNs[row] = isReady ? Math.min(readySinceNs[row], nowNs) : NOT_READY;
+            if (readySinceNs[row] <= nowNs - waitNs[row] && (best < 0 || priorityOf(row) > priorityOf(best))) {
+                best = row;
+            }
+        }
+        return best;
+    }
+
+    private int priorityOf(int row) {
+        return group.newest().priorityOf(rows.id(row));
+    }
+
+    /** A hand-over to this voter has begun. */
+    void onAttempt(int row) {
+        readySinceNs[row] = NOT_READY;
+        waitNs[row] = Math.max(firstWaitNs, Math.min(2 * waitNs[row], LONGEST_WAIT_NS));
+    }
+
+    /** This server has heard its leader. */
+    void onLeaderHeard(long nowNs) {
+        if (followedTerm != state.currentTerm) {
+            followedTerm = state.currentTerm;
+            followedSinceNs = nowNs;
+        } else if (group.preferredRows() != 0 && nowNs - followedSinceNs >= firstWaitNs) {
+            final int row = rows.rowOf(state.leaderId);
+            if (row >= 0) {
+                waitNs[row] = firstWaitNs;
+            }
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.balsa.raft.core;
+
+/** Says whether a follower could lead now: its disk works, and it applies what is committed within a timeout. */
+final class Readiness {
+    private final RaftState state;
+    private final OwnDisk ownDisk;
+    private final Effects effects;
+    private final long timeoutNs;
+    /** A commit index that was known at {@link #toldNs}. */
+    private long toldIndex;
+    private long toldNs;
+
+    Readiness(RaftState state, OwnDisk ownDisk, Effects effects, long timeoutNs) {
+        this.state = state;
+        this.ownDisk = ownDisk;
+        this.effects = effects;
+        this.timeoutNs = timeoutNs;
+    }
+
+    /** To be asked in every cycle while this server has a priority. */
+    boolean isReady(long nowNs) {
+        if (effects.hasApplied(toldIndex)) {
+            toldIndex = state.commitIndex;
+            toldNs = nowNs;
+        }
+        return nowNs - toldNs < timeoutNs && ownDisk.handicapNs(nowNs) == 0;
+    }
+}

@@ -1,0 +1,39 @@
+package io.balsa.raft.core;
+
+/**
+ * Keeps a server from voting and campaigning while a leader may hold a {@link Lease} by its answer. No term, role or
+ * timeout ends the promise; only a hand-over overrides it.
+ *
+ * <p>An input carries the time at which its cycle began, and a pause can put that before the frame was even sent. So a
+ * promise holds at once, and its length counts from the next cycle.
+ */
+final class VotePromise {
+    private long cycleNs;
+    private long endNs;
+    /** The longest promise made in this cycle. */
+    private long madeNs;
+
+    VotePromise(long nowNs) {
+        cycleNs = nowNs;
+    }
+
+    /** Promises for this long, or keeps an earlier promise that lasts longer. */
+    void make(long lengthNs) {
+        madeNs = Math.max(madeNs, lengthNs);
+    }
+
+    void onCycle(long nowNs) {
+        cycleNs = nowNs;
+        endNs = endNs();
+        madeNs = 0;
+    }
+
+    boolean holds() {
+        return cycleNs < endNs();
+    }
+
+    /** Returns the earliest time at which the promise may be over. */
+    long endNs() {
+        return madeNs == 0 ? endNs : Math.max(endNs, cycleNs + madeNs);
+    }
+}

@@ -1,0 +1,92 @@
+package io.balsa.raft.internal.call;
+
+import java.util.function.LongSupplier;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.core.RaftCore;
+import org.agrona.collections.IntArrayQueue;
+
+/**
+ * Answers reads by the leader's lease. A read can arrive after a long pause within a cycle, so it is judged by the time
+ * of the next cycle.
+ */
+final class LeaseReads {
+    private static final long MILLISECOND_NS = 1_000_000;
+
+    private final RaftCore core;
+    private final Callers callers;
+    private final IntArrayQueue asked = new IntArrayQueue();
+    /** Reads that the lease has confirmed. They have their own queue, so they never wait behind a round. */
+    private final LeaderReads confirmed;
+    /** Null where the driver has no wall clock. */
+    private LongSupplier wallMillis;
+    /** The range of the wall clock's lead over the monotonic one, since the lease was last dropped. */
+    private long leastLeadMs = Long.MAX_VALUE;
+    private long mostLeadMs = Long.MIN_VALUE;
+
+    LeaseReads(RaftCore core, Callers callers) {
+        this.core = core;
+        this.callers = callers;
+        confirmed = new LeaderReads(core, callers);
+    }
+
+    void compareWith(LongSupplier wallClockMillis) {
+        wallMillis = wallClockMillis;
+    }
+
+    /** Makes room for so many reads, a power of two. */
+    void widen(int capacity) {
+        confirmed.widen(capacity);
+    }
+
+    void ask(int slot) {
+        asked.addInt(slot);
+    }
+
+    /** Called at the beginning of a cycle. Without a valid lease, the reads go on to {@code byRound}. */
+    void look(long nowNs, long appliedIndex, LeaderReads byRound) {
+        if (wallMillis != null && core.leaseNs() > 0) {
+            compareClocks(nowNs);
+        }
+        if (asked.isEmpty()) {
+            return;
+        }
+        final boolean isValid = nowNs < core.leaseEndNs();
+        while (!asked.isEmpty()) {
+            if (isValid) {
+                confirmed.admit(asked.pollInt());
+            } else {
+                byRound.ask(asked.pollInt());
+            }
+        }
+        confirmed.serve(appliedIndex);
+    }
+
+    /** A monotonic clock that stood still in a suspended machine shows once the wall clock has been corrected. */
+    private void compareClocks(long nowNs) {
+        final long leadMs = wallMillis.getAsLong() - nowNs / MILLISECOND_NS;
+        leastLeadMs = Math.min(leastLeadMs, leadMs);
+        mostLeadMs = Math.max(mostLeadMs, leadMs);
+        if (mostLeadMs - leastLeadMs > Math.max(2, core.leaseNs() / MILLISECOND_NS / 10)) { // 2 ms may be rounding
+            core.dropLease();
+            leastLeadMs = leadMs;
+            mostLeadMs = leadMs;
+        }
+    }
+
+    /** Returns how many reads were let go. */
+    int serve(long appliedIndex) {
+        return confirmed.serve(appliedIndex);
+    }
+
+    void leadershipLost(int leaderId) {
+        confirmed.leadershipLost(leaderId);
+    }
+
+    void stop() {
+        while (!asked.isEmpty()) {
+            callers.notReadable(asked.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
+        }
+        confirmed.stop();
+    }
+}
