@@ -136,11 +136,21 @@ final class SimClients<R> {
     }
 
     private void read(SimNode<R> node) {
+        read(node, cluster.leases().isPresent() && random.nextBoolean());
+    }
+
+    void readByLease(SimNode<R> node) {
+        read(node, true);
+    }
+
+    private void read(SimNode<R> node, boolean byLease) {
         final SimProcess<R> process = node.process().filter(SimProcess::isAwake).orElse(null);
         if (process == null) {
             return;
         }
-        final Wanted wanted = readings ? draw() : new Wanted(Reading.LEADER, reads.onAsked());
+        final Wanted wanted = byLease
+            ? new Wanted(Reading.LEASE, cluster.leases().orElseThrow().isWaived() ? 0 : reads.onAsked())
+            : readings ? draw() : new Wanted(Reading.LEADER, reads.onAsked());
         final Read read = new Read(node, process, wanted.floor);
         process.rouse();
         if (process.agent().offerRead(wanted.reading, read) == RaftNode.ACCEPTED) {
@@ -161,7 +171,8 @@ final class SimClients<R> {
             case 1 -> new Wanted(Reading.STALE, 0);
             case 2 -> {
                 final long ageNs = 1 + random.nextLong(10 * cluster.plan().timeoutNs());
-                final long ageByFastClock = ageNs + ageNs / 32; // the server's own clock may be slow
+                // the server's own clock may be slow
+                final long ageByFastClock = ageNs + ageNs / (cluster.leases().isPresent() ? 8 : 32);
                 yield new Wanted(Reading.atMost(Duration.ofNanos(ageNs)),
                     reads.onAsked(world.schedule().now() - ageByFastClock));
             }

@@ -38,6 +38,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final SimClients<R> clients;
     private final Optional<Operator<R>> operator;
     private final Optional<SimSessions<R>> sessions;
+    private final Optional<SimLeases<R>> leases;
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
         this(simulation, seed, transcribed, true);
@@ -58,6 +59,8 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));
         this.sessions = simulation.replies().map(codec -> new SimSessions<>(world, plan, clients, codec));
+        this.leases = simulation.leases() ? Optional.of(new SimLeases<>(world, random.split(), plan.timeoutNs()))
+            : Optional.empty();
     }
 
     /** Plays the seed. */
@@ -67,6 +70,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             final WallClocks<R> clocks = new WallClocks<>(world, plan);
             clocks.turnOne();
             plan.link().ifPresent(world.network()::setLink);
+            leases.ifPresent(all -> all.start(clients::readByLease));
             world.startWithin(plan.timeoutNs());
             clients.start();
             sessions.ifPresent(SimSessions::start);
@@ -76,6 +80,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             world.runUntil(plan.chaosNs());
             final long recovery = recover();
             sessions.ifPresent(all -> all.requireService(this::members));
+            leases.ifPresent(all -> all.requireBestToLead(this::members));
             clocks.correctAndAwaitTimers(this::members);
             operator.ifPresent(Operator::foundAgain);
             return report(recovery);
@@ -92,6 +97,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         clients.stop();
         sessions.ifPresent(SimSessions::stop);
         operator.ifPresent(Operator::stop);
+        leases.ifPresent(SimLeases::stop);
         final long start = schedule.now();
         world.setFaults(Faults.none());
         plan.link().ifPresent(narrow -> world.network().setLink(HEALTHY_LINK));
@@ -230,8 +236,14 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
 
     @Override
     public void onElected(SimNode<R> node) {
+        leases.ifPresent(all -> all.onElected(node));
         nemesis.onElected(node);
         operator.ifPresent(it -> it.onElected(node));
+    }
+
+    @Override
+    public void afterEvent() {
+        leases.ifPresent(SimLeases::check);
     }
 
     @Override
@@ -264,6 +276,10 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public boolean mayFail(SimNode<R> node) {
         return !nemesis.isCalm() || node.disk().hasFailed();
+    }
+
+    Optional<SimLeases<R>> leases() {
+        return leases;
     }
 
     Plan plan() {

@@ -18,7 +18,7 @@ final class SimNode<R> {
     private final int id;
     private final SimDisk disk;
     private final long clockOrigin;
-    private final double clockRate;
+    private double clockRate;
     private SimProcess<R> process;
     private Outsider<R> outsider;
     private int lives;
@@ -47,6 +47,11 @@ final class SimNode<R> {
     /** This server's monotonic clock. */
     long clock() {
         return clockOrigin + aheadNs + (long) (world.schedule().now() * clockRate);
+    }
+
+    /** Sets the rate of its monotonic clock, before the first event. */
+    void runClockAt(double rate) {
+        clockRate = rate;
     }
 
     /** Its clock shows this much later from now on, as after a virtual machine was moved. */

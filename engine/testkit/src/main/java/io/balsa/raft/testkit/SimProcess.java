@@ -38,6 +38,8 @@ final class SimProcess<R> implements StateMachine<R> {
     private long lastApplied;
     private long busyUntil;
     private long pausedUntil;
+    /** The time that a paused cycle has read already; negative without one. */
+    private long readNs = -1;
     private boolean wakeScheduled;
     /** Until when the agent said it could be left alone, by the node's clock. */
     private long restsUntilNs = Long.MIN_VALUE;
@@ -99,6 +101,13 @@ final class SimProcess<R> implements StateMachine<R> {
         pausedUntil = busyUntil;
     }
 
+    /** Pauses just after a cycle has read the clock: that cycle stamps all that arrives meanwhile with the old time. */
+    void pauseInCycle(long ns) {
+        readNs = node.clock();
+        rouse();
+        pause(ns);
+    }
+
     void resume() {
         busyUntil = world.schedule().now();
         pausedUntil = busyUntil;
@@ -113,7 +122,8 @@ final class SimProcess<R> implements StateMachine<R> {
             return;
         }
         final long callsBefore = killSwitch.calls();
-        final long nowNs = node.clock();
+        final long nowNs = readNs < 0 ? node.clock() : readNs;
+        readNs = -1;
         final boolean led = status.role() == Role.LEADER;
         final int work;
         try {

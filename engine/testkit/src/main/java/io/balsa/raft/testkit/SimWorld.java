@@ -63,6 +63,10 @@ final class SimWorld<R> {
         default void onElected(SimNode<R> node) {
         }
 
+        /** An event is over. */
+        default void afterEvent() {
+        }
+
         /** This node appends an entry to its log, as leader or as follower. */
         default void onAppend(SimNode<R> node, LogEntry entry) {
         }
@@ -185,6 +189,7 @@ final class SimWorld<R> {
         if (violation != null) {
             throw violation;
         }
+        story.afterEvent();
         return ran;
     }
 

@@ -31,14 +31,22 @@ import io.balsa.raft.testkit.checks.Violation;
  *                   the time
  * @param readings   whether clients read by each {@link io.balsa.raft.Reading}, wherever they are; else at the leader
  * @param replies    present where clients also submit in sessions, at any server
+ * @param leases     whether the group has leases and priorities, and half of the reads are by lease
  * @param <R>        the state machine's result
  */
 public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                             Durability durability, LongFunction<String> replay, int newcomers,
-                            boolean readings, Optional<Codec<R>> replies) {
+                            boolean readings, Optional<Codec<R>> replies, boolean leases) {
     public Simulation {
         JvmAccess.require();
         groupSizes = List.copyOf(groupSizes);
+    }
+
+    /** Of a group without leases and priorities. */
+    public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
+                      Durability durability, LongFunction<String> replay, int newcomers, boolean readings,
+                      Optional<Codec<R>> replies) {
+        this(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, false);
     }
 
     /** Of a group whose members stay the same. */
@@ -58,20 +66,24 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
     }
 
     public Simulation<R> withGroupSizes(Integer... sizes) {
-        return new Simulation<>(machine, commands, List.of(sizes), durability, replay, newcomers, readings, replies);
+        return new Simulation<>(machine, commands, List.of(sizes), durability, replay, newcomers, readings, replies,
+            leases);
     }
 
     public Simulation<R> withDurability(Durability whenEntriesCount) {
-        return new Simulation<>(machine, commands, groupSizes, whenEntriesCount, replay, newcomers, readings, replies);
+        return new Simulation<>(machine, commands, groupSizes, whenEntriesCount, replay, newcomers, readings, replies,
+            leases);
     }
 
     public Simulation<R> withNewcomers(int servers) {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, servers, readings, replies);
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, servers, readings, replies,
+            leases);
     }
 
     /** Clients read at any server, and ask for as new a state as each {@link io.balsa.raft.Reading} promises. */
     public Simulation<R> withReadings() {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies);
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies,
+            leases);
     }
 
     /**
@@ -80,11 +92,20 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
      */
     public Simulation<R> withSessions(Codec<R> codec) {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings,
-            Optional.of(codec));
+            Optional.of(codec), leases);
+    }
+
+    /**
+     * Changes the group's lease and priorities now and then, and has clients read by lease. Clocks differ in rate by up
+     * to 10 %, and processes also pause within a cycle.
+     */
+    public Simulation<R> withLeases() {
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, true);
     }
 
     public Simulation<R> withReplay(LongFunction<String> command) {
-        return new Simulation<>(machine, commands, groupSizes, durability, command, newcomers, readings, replies);
+        return new Simulation<>(machine, commands, groupSizes, durability, command, newcomers, readings, replies,
+            leases);
     }
 
     /** Plays one seed: faults first, then a healthy world in which the group must recover. */

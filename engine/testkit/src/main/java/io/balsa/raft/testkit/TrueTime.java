@@ -24,6 +24,7 @@ final class TrueTime {
     /** When each entry was first appended, by {@link #passedMs}: its caller had asked before. */
     private final Map<Long, Double> appendedMs = new HashMap<>();
     private long jumpedNs;
+    private long jumpedAtNs;
     private long checkedIndex;
     /** The running lifetime that has least to spare; null while no timer runs. */
     private Start tightest;
@@ -41,6 +42,11 @@ final class TrueTime {
     /** A monotonic clock has jumped, which no lifetime is promised to survive. */
     void onJump(long ns) {
         jumpedNs += ns;
+        jumpedAtNs = schedule.now();
+    }
+
+    boolean hasJumpedWithin(long ns) {
+        return jumpedNs > 0 && schedule.now() - jumpedAtNs <= ns;
     }
 
     /** Returns by how much monotonic clocks may have outrun true time since the run began. */

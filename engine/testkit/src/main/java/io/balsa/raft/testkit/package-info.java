@@ -15,6 +15,7 @@
  * <li>Replicas have equal replies and state hashes.
  * <li>Each operation is answered once, and a rejected command is never applied.
  * <li>A read shows all that was committed before it began.
+ * <li>While a lease is valid, no later term has a leader, unless a clock has just jumped.
  * <li>While a timer runs, the time of a machine passes no faster than true time, whatever the wall clocks show. Once
  * they are corrected, the next timer fires by itself.
  * <li>No joint entry needs a member that was down before its change was asked for.

@@ -1,0 +1,163 @@
+package io.balsa.raft.testkit;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.RaftAgent;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Membership.Member;
+import io.balsa.raft.testkit.checks.Violation;
+import io.balsa.raft.testkit.page.Recording.Note;
+
+/**
+ * Sets leases and priorities, lets clocks drift up to their bound, and pauses processes within a cycle. Checks in true
+ * time that no later term has a leader while a lease is valid, and that the best voter leads a healthy group.
+ */
+final class SimLeases<R> {
+    /** The slowest clock beside one that is right. */
+    private static final double SLOWEST = 0.9001;
+    /** Three failed hand-overs fit into a run, so a wait lasts 80 timeouts at most; each voter may take a turn. */
+    private static final int MOST_TIMEOUTS = 400;
+    /** Longer than a leader waits for a ready voter. */
+    private static final int REST_TIMEOUTS = 13;
+
+    private final SimWorld<R> world;
+    private final RandomGenerator random;
+    private final long timeoutNs;
+    private boolean stopped;
+    private long newestTerm;
+
+    SimLeases(SimWorld<R> world, RandomGenerator random, long timeoutNs) {
+        this.world = world;
+        this.random = random;
+        this.timeoutNs = timeoutNs;
+    }
+
+    /** Acts now and then until {@link #stop}; {@code read} asks a node for a read by lease. */
+    void start(Consumer<SimNode<R>> read) {
+        world.nodes().forEach(node -> node.runClockAt(
+            random.nextBoolean() ? random.nextBoolean() ? SLOWEST : 1 : random.nextDouble(SLOWEST, 1)));
+        actLater(read, random.nextBoolean());
+    }
+
+    private void actLater(Consumer<SimNode<R>> read, boolean pauses) {
+        world.schedule().after(1 + random.nextLong(2 * timeoutNs), () -> {
+            if (!stopped) {
+                act(read, pauses);
+                actLater(read, pauses);
+            }
+        });
+    }
+
+    private void act(Consumer<SimNode<R>> read, boolean pauses) {
+        final SimNode<R> any = world.nodes().get(random.nextInt(world.nodes().size()));
+        final SimNode<R> node = random.nextBoolean() ? any : leader().orElse(any);
+        final SimProcess<R> process = node.process().filter(SimProcess::isAwake).orElse(null);
+        if (process == null) {
+            return;
+        }
+        final Membership members = process.status().members().membership();
+        final int kind = random.nextInt(16);
+        if (members.lease().isZero() || kind == 0) {
+            final long mostMs = timeoutNs / 1_000_000;
+            final Duration length = Duration.ofMillis(random.nextBoolean() ? mostMs : random.nextLong(mostMs));
+            ask(node, length, agent -> agent.setLease(length));
+        } else if (kind == 1 || (kind > 8 && members.members().stream().allMatch(one -> one.priority() == 0))) {
+            final Map<Integer, Integer> priorities = drawPriorities(members);
+            ask(node, priorities, agent -> agent.setPriorities(priorities));
+        } else if (kind < 5 && pauses && process.timed().isEmpty()) { // an agent stamps commands with its cycle's time
+            final long pauseNs = 1 + random.nextLong(4 * timeoutNs);
+            world.mark(node.id(), Note.FAULT, "pauses within a cycle");
+            process.pauseInCycle(pauseNs);
+            world.schedule().after(pauseNs, () -> read.accept(node));
+        }
+    }
+
+    private Map<Integer, Integer> drawPriorities(Membership members) {
+        final Map<Integer, Integer> priorities = new TreeMap<>();
+        members.members().forEach(member -> priorities.put(member.id(), random.nextInt(4)));
+        return priorities;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the answer is all there is to it
+    private void ask(SimNode<R> node, Object what, Function<RaftAgent<R>, CompletableFuture<ChangeOutcome>> call) {
+        final SimProcess<R> process = node.process().orElseThrow();
+        world.note(node.id(), "is asked for the lease or priorities ", what);
+        process.rouse();
+        process.onAccepted();
+        call.apply(process.agent()).thenAccept(outcome -> process.onAnswered());
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    private Optional<SimNode<R>> leader() {
+        return world.nodes().stream().filter(SimNode::leads).max(Comparator.comparingLong(SimLeases::termOf));
+    }
+
+    private static long termOf(SimNode<?> node) {
+        return node.disk().currentTerm();
+    }
+
+    void onElected(SimNode<R> node) {
+        newestTerm = Math.max(newestTerm, termOf(node));
+    }
+
+    /** Whether a lease may rest on a promise that a jump of a clock has cut short. */
+    boolean isWaived() {
+        return world.trueTime().hasJumpedWithin((long) (timeoutNs / SLOWEST));
+    }
+
+    boolean isHeldBy(SimNode<R> node) {
+        return node.leads() && node.clock() < node.process().orElseThrow().agent().leaseEndNs();
+    }
+
+    /** Checks the invariant; to be called after every event. */
+    void check() {
+        for (int id = 0; id < world.nodes().size(); id++) {
+            final SimNode<R> node = world.nodes().get(id);
+            if (termOf(node) < newestTerm && isHeldBy(node) && !isWaived()) {
+                throw new Violation("Lease Safety: n" + id + " holds a lease of term " + termOf(node) + ", and term "
+                    + newestTerm + " has a leader");
+            }
+        }
+    }
+
+    /** In one run of four: the healthy group must come to be led by a voter of the highest priority, and then rest. */
+    void requireBestToLead(Supplier<List<SimNode<R>>> members) {
+        if (random.nextInt(4) != 0) {
+            return;
+        }
+        final long startNs = world.schedule().now();
+        long restsSinceNs = startNs;
+        long term = newestTerm;
+        while (world.schedule().now() - restsSinceNs < REST_TIMEOUTS * timeoutNs) {
+            if (world.schedule().now() - startNs > MOST_TIMEOUTS * timeoutNs) {
+                throw new Violation("Priorities: after " + MOST_TIMEOUTS + " healthy election timeouts the best voter"
+                    + " has not kept the lead; term " + newestTerm + " is led by " + leader().map(SimNode::id));
+            }
+            world.runUntil(world.schedule().now() + timeoutNs);
+            if (term != newestTerm || members.get().isEmpty() || leader().filter(this::isBest).isEmpty()) {
+                term = newestTerm;
+                restsSinceNs = world.schedule().now();
+            }
+        }
+    }
+
+    private boolean isBest(SimNode<R> leader) {
+        final Membership members = leader.process().orElseThrow().status().members().membership();
+        final int own = members.find(leader.id()).map(Member::priority).orElse(-1);
+        return members.members().stream().noneMatch(member -> member.votes() && member.priority() > own);
+    }
+}
