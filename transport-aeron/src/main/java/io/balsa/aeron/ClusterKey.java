@@ -2,7 +2,6 @@ package io.balsa.aeron;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -33,13 +32,12 @@ public final class ClusterKey {
     /** The environment variable that names a key file. */
     public static final String FILE_VARIABLE = "BALSA_CLUSTER_KEY_FILE";
 
+    static final int KEY_BYTES = 32;
+    static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
+    static final Pattern SEPARATOR = Pattern.compile("#.*|[\\s\\h,\\uFEFF]");
+
     private static final String NONE = "none";
-    private static final int KEY_BYTES = 32;
     private static final int FINGERPRINT_BYTES = 4;
-    private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
-    /** Shorter than a key, since a path has repeated slashes merged. */
-    private static final Pattern KEY_IN_PATH = Pattern.compile("[A-Za-z0-9+/]{36}=(?![A-Za-z0-9/])");
-    private static final Pattern SEPARATOR = Pattern.compile("#.*|[\\s\\h,\\uFEFF]");
 
     private final List<String> entries;
 
@@ -90,11 +88,7 @@ public final class ClusterKey {
      * @throws IllegalArgumentException when the file is unreadable, is open to other users, or holds something else
      */
     public static ClusterKey read(Path file) {
-        if (KEY_IN_PATH.matcher(file.toString()).find() && !Files.exists(file)) { // every other message would show it
-            throw new IllegalArgumentException("a cluster key stands where the name of its file belongs; put the key "
-                + "into a file or into " + VARIABLE);
-        }
-        return parse(KeyFile.read(file), KeyFile.name(file));
+        return parse(KeyFile.CLUSTER.read(file), KeyFile.CLUSTER.name(file));
     }
 
     /**
@@ -125,7 +119,7 @@ public final class ClusterKey {
      * @throws IllegalArgumentException when the file exists or cannot be made
      */
     public void write(Path file) {
-        KeyFile.create(file, String.join("\n", entries) + "\n");
+        KeyFile.CLUSTER.create(file, String.join("\n", entries) + "\n");
     }
 
     /** Puts this key, in the place of any other, into the environment of a process that is about to be started. */

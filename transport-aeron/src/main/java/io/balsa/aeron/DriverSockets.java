@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.aeron.driver.MediaDriver;
+import io.aeron.protocol.SetupFlyweight;
 import io.balsa.aeron.internal.seal.Gates;
 
 /**
@@ -22,6 +23,7 @@ final class DriverSockets {
     private final Optional<LinkFaults> faults;
     /** The checks whose peer does not answer; mostly none. */
     final List<PortCheck> watching = new ArrayList<>();
+    private Optional<ConnectionCap> cap = Optional.empty();
     private long batch;
     private boolean trustsBell;
     private boolean hasMore;
@@ -46,6 +48,15 @@ final class DriverSockets {
         // Asking more often is useless: a sender ignores a repeated NAK for this long.
         driver.unicastFeedbackDelayGenerator(bell.nakDelays(driver.retransmitUnicastLingerNs()));
         flows.installIn(driver);
+    }
+
+    /** Admits only so many senders from now on. */
+    void capConnections(int most) {
+        cap = Optional.of(new ConnectionCap(flows, most));
+    }
+
+    boolean admits(SetupFlyweight setup) {
+        return cap.isEmpty() || cap.get().admits(setup.sessionId(), setup.streamId(), setup.termLength());
     }
 
     void beginBatch() {

@@ -72,6 +72,10 @@ final class Flows {
         return receiving.get(Hashing.compoundKey(sessionId, streamId));
     }
 
+    int images() {
+        return receiving.size();
+    }
+
     void onInitialized(SendFlow flow) {
         initialized = flow;
     }

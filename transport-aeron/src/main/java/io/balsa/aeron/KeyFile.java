@@ -15,22 +15,41 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Reads and writes files that only their owner may use. */
-final class KeyFile {
-    private static final int MAX_BYTES = 4096;
+enum KeyFile {
+    CLUSTER("cluster key", 4096, "that 'keygen' has made", "a file or into " + ClusterKey.VARIABLE),
+    CLIENT("client key", 4096, "that holds one key", "a file"),
+    CLIENTS("client keys", 64 << 10, "that lists the keys", "a file");
 
-    private KeyFile() {
+    /** Shorter than a key, since a path has repeated slashes merged. */
+    private static final Pattern KEY_IN_PATH = Pattern.compile("[A-Za-z0-9+/]{36}=(?![A-Za-z0-9/])");
+
+    private final String content;
+    private final int maxBytes;
+    private final String rightFile;
+    private final String rightPlace;
+
+    KeyFile(String content, int maxBytes, String rightFile, String rightPlace) {
+        this.content = content;
+        this.maxBytes = maxBytes;
+        this.rightFile = rightFile;
+        this.rightPlace = rightPlace;
     }
 
-    static String read(Path file) {
+    String read(Path file) {
+        if (KEY_IN_PATH.matcher(file.toString()).find() && !Files.exists(file)) { // every other message would show it
+            throw new IllegalArgumentException("a " + (this == CLUSTER ? "cluster" : "client")
+                + " key stands where the name of its file belongs; put the key into " + rightPlace);
+        }
         try {
             requirePrivate(file);
             try (InputStream in = Files.newInputStream(file)) {
-                final byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-                if (bytes.length > MAX_BYTES) {
+                final byte[] bytes = in.readNBytes(maxBytes + 1);
+                if (bytes.length > maxBytes) {
                     throw new IllegalArgumentException(
-                        name(file) + " is longer than " + MAX_BYTES + " bytes; name a file that 'keygen' has made");
+                        name(file) + " is longer than " + maxBytes + " bytes; name a file " + rightFile);
                 }
                 return new String(bytes, UTF_8);
             }
@@ -40,7 +59,7 @@ final class KeyFile {
     }
 
     /** Sets the mode together with the creation, so that the text is private from its first byte. */
-    static void create(Path file, String text) {
+    void create(Path file, String text) {
         try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             final ByteBuffer bytes = UTF_8.encode(text);
@@ -53,8 +72,8 @@ final class KeyFile {
         }
     }
 
-    static String name(Path file) {
-        return "cluster key file " + file;
+    String name(Path file) {
+        return content + " file " + file;
     }
 
     /** Root may share a file with a group for reading: that is how a secret is mounted for an unprivileged service. */
@@ -62,10 +81,10 @@ final class KeyFile {
         return mode.endsWith("------") || (mode.endsWith("r-----") && owner.equals("root"));
     }
 
-    private static void requirePrivate(Path file) throws IOException {
+    private void requirePrivate(Path file) throws IOException {
         final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
         if (attributes.isDirectory()) {
-            throw new IllegalArgumentException(name(file) + " is a directory; name a file that 'keygen' has made");
+            throw new IllegalArgumentException(name(file) + " is a directory; name a file " + rightFile);
         }
         final String mode = PosixFilePermissions.toString(attributes.permissions());
         if (!isPrivate(mode, attributes.owner().getName())) {

@@ -7,6 +7,9 @@ import org.agrona.ExpandableArrayBuffer;
 
 /** Puts the parts of messages of one sender together again. */
 final class LinkAssembly {
+    /** A longer buffer is given up after its message. */
+    private static final int KEPT_BYTES = 16 << 10;
+
     private final Endpoint sender;
     private ExpandableArrayBuffer whole = new ExpandableArrayBuffer();
     private int length;
@@ -21,6 +24,20 @@ final class LinkAssembly {
         return sender;
     }
 
+    /** Returns the length of the incomplete message. */
+    int heldBytes() {
+        return length;
+    }
+
+    /** Forgets the incomplete message, and passes over its further parts. */
+    void drop() {
+        if (whole.capacity() > KEPT_BYTES) {
+            whole = new ExpandableArrayBuffer();
+        }
+        length = 0;
+        begun = false;
+    }
+
     /** Takes the next part; returns the message when this was its last one. */
     Optional<byte[]> onPart(int flags, DirectBuffer buffer, int offset, int partLength) {
         if ((flags & LinkFrame.BEGIN) != 0) {
@@ -28,7 +45,7 @@ final class LinkAssembly {
             length = 0;
         }
         if (!begun || length + partLength > RequestLink.MAX_MESSAGE) {
-            begun = false; // the rest of a message whose beginning was dropped, or of one that is none of ours
+            drop(); // the rest of a message whose beginning was dropped, or of one that is none of ours
             return Optional.empty();
         }
         whole.putBytes(length, buffer, offset, partLength);
@@ -38,8 +55,7 @@ final class LinkAssembly {
         }
         final byte[] message = new byte[length];
         whole.getBytes(0, message);
-        whole = new ExpandableArrayBuffer(); // one long message must not cost its sender's image that much for good
-        begun = false;
+        drop();
         return Optional.of(message);
     }
 }

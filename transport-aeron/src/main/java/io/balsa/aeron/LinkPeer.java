@@ -8,10 +8,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** What goes to one other end of {@link RequestLink}: parts wait here until they are taken. Loop thread only. */
 final class LinkPeer {
-    /** Nobody waits longer for an answer than it takes to ask again. */
+    /** After this long the asker has asked again. */
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);
     /** A frame goes whole into one message of Aeron's. */
     private static final int PART = BufferPlan.MAX_CONTROL_FRAME - LinkFrame.HEADER;
+    /** What a waiting part takes on the heap beside its payload. */
+    private static final int PART_OVERHEAD = 96;
 
     private final AddressLookup lookup;
     private final Outbound outbound;
@@ -19,6 +21,7 @@ final class LinkPeer {
     private final ArrayDeque<UnsafeBuffer> parts = new ArrayDeque<>();
     private long waitingSinceNs;
     private long undelivered;
+    private long heldBytes;
 
     LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan) {
         this.lookup = lookup;
@@ -34,6 +37,7 @@ final class LinkPeer {
         do {
             final int length = Math.min(PART, message.length - from);
             parts.add(LinkFrame.part(id, kind, ownPort, message, from, length));
+            heldBytes += length + PART_OVERHEAD;
             from += length;
         } while (from < message.length);
     }
@@ -61,10 +65,12 @@ final class LinkPeer {
                 }
                 if (nowNs - waitingSinceNs > GIVE_UP_NS) {
                     parts.clear();
+                    heldBytes = 0;
                 }
                 return work + outbound.open(nowNs);
             }
             parts.remove();
+            heldBytes -= part.capacity() - LinkFrame.HEADER + PART_OVERHEAD;
             waitingSinceNs = nowNs;
             work++;
         }
@@ -88,6 +94,16 @@ final class LinkPeer {
     /** Whether {@link #flush} has something to do soon though nothing is added. */
     boolean isWaiting() {
         return !parts.isEmpty() || outbound.isMissing() || outbound.isChangingTerms();
+    }
+
+    /** Returns the memory that waiting parts take. */
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Gives the publication up; what waits is lost. */
+    void close() {
+        outbound.close();
     }
 
     /** Called now and then: gives the publication up when nothing was sent since the last call. */

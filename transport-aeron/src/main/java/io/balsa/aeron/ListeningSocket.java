@@ -12,6 +12,7 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.balsa.aeron.internal.seal.Gate;
 import org.agrona.concurrent.NanoClock;
@@ -76,6 +77,14 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
             }
         }
         return taken;
+    }
+
+    @Override
+    public void onSetupMessage(SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source,
+                               int transportIndex) {
+        if (sockets.admits(setup)) {
+            super.onSetupMessage(setup, buffer, length, source, transportIndex);
+        }
     }
 
     private void onNumbered(ReceiveFlow flow, DataHeaderFlyweight header, int length, long nowNs) {

@@ -6,29 +6,22 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.aeron.FragmentAssembler;
-import io.aeron.Image;
-import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
-import io.aeron.exceptions.RegistrationException;
-import io.aeron.logbuffer.Header;
-import io.balsa.aeron.internal.seal.Gates;
-import io.balsa.aeron.internal.seal.PortName;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TimerSlack;
 import io.balsa.raft.spi.TransportException;
-import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,6 +32,9 @@ import org.jspecify.annotations.NullMarked;
  * <p>A question may be lost, and so may its answer; then the asker's time runs out, and it may ask again: handlers must
  * tolerate duplicates. Questions of one link to another keep their order while the connection lasts.
  * A link without a {@link ClusterKey} trusts every host that reaches its port.
+ *
+ * <p>{@link #openForClients} and {@link #openAsClient} connect processes that do not share the cluster's key: each
+ * client has a {@link ClientKey}, and the port's handler learns what that key allows.
  */
 @NullMarked
 public final class RequestLink implements AutoCloseable {
@@ -48,7 +44,6 @@ public final class RequestLink implements AutoCloseable {
     public static final int ANY_PORT = 0;
 
     static final int STREAM_ID = 1101;
-    private static final long OPEN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     /** Between two attempts at what a peer has not taken. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** How long the media driver may be left alone. */
@@ -57,23 +52,23 @@ public final class RequestLink implements AutoCloseable {
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(30);
     /** The longest pause between two parts of a transfer that goes on. */
     private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int POLL_LIMIT = 64;
 
     private final LinkDirectory directory;
-    private final Gates gates;
+    private final LinkRole role;
     private final BufferPlan plan;
     private final EmbeddedAeron aeron;
     private final AddressLookup.NameService names;
-    private final RequestHandler handler;
-    private final Subscription subscription;
+    private final LinkStreams streams;
+    private final Optional<KeyWatch> keys;
     private final Endpoint address;
     private final FrameCounters counters = new FrameCounters();
-    private final FragmentAssembler assembler = new FragmentAssembler(this::onFrame);
-    private final Int2ObjectHashMap<LinkAssembly> assemblies = new Int2ObjectHashMap<>();
-    private final Map<Endpoint, LinkPeer> peers = new HashMap<>();
+    private final Map<Route, LinkPeer> peers = new HashMap<>();
+    /** The clients that have left a port since the last look. */
+    private final Set<Route> gone = new HashSet<>();
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
+    private Map<ClientKey, ClientGrant> admitted = Map.of();
     private long nextId = new SecureRandom().nextLong() >>> 1;
     /** When a long message was last seen on its way. */
     private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
@@ -81,17 +76,20 @@ public final class RequestLink implements AutoCloseable {
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
 
-    private RequestLink(LinkDirectory directory, Gates gates, BufferPlan plan, EmbeddedAeron aeron,
-                        InetSocketAddress own, AddressLookup.NameService names, RequestHandler handler) {
+    private RequestLink(LinkDirectory directory, LinkRole role, BufferPlan plan, EmbeddedAeron aeron,
+                        InetSocketAddress own, AddressLookup.NameService names) {
         this.directory = directory;
-        this.gates = gates;
-        this.plan = plan.leavingRoomFor(gates.overhead());
+        this.role = role;
+        this.plan = plan.leavingRoomFor(role.gates().overhead());
         this.aeron = aeron;
         this.names = names;
-        this.handler = handler;
-        subscription = subscribe(own.getAddress().getHostAddress(), own.getPort());
-        address = Endpoint.parse(subscription.resolvedEndpoint());
-        gates.exposure(new InetSocketAddress(own.getAddress(), address.port()))
+        if (role.isPort()) {
+            aeron.sockets().capConnections(role.limits().connections());
+        }
+        streams = new LinkStreams(aeron, own, role.stream(), new Arrivals());
+        address = streams.awaitSocket();
+        keys = role.keys().map(list -> new KeyWatch(list, TransportThreads.UNNAMED::warnHere));
+        role.gates().exposure(new InetSocketAddress(own.getAddress(), address.port()))
             .ifPresent(line -> GuardedLogger.of(RequestLink.class).log(System.Logger.Level.WARNING, line));
         thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port()).unstarted(this::run);
     }
@@ -122,32 +120,64 @@ public final class RequestLink implements AutoCloseable {
 
     static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key,
                             AddressLookup.NameService names, EmbeddedAeron.Tuning tuning, RequestHandler handler) {
+        return open(host, port, base, LinkRole.inCluster(key, handler), names, tuning);
+    }
+
+    /**
+     * Opens a client port, which answers links from {@link #openAsClient} and asks none. It serves 256 clients at once,
+     * and further ones get no answer. It drops the answers for a client that is 12 MiB behind, and long messages while
+     * all clients together hold 64 MiB.
+     *
+     * @param keys the accepted keys; without them the host must be a loopback address, and every client may do all
+     * @throws IllegalArgumentException when other hosts could reach a port without keys
+     * @throws TransportException       when the port is in use, or the buffers find no room
+     */
+    public static RequestLink openForClients(String host, int port, Path base, Optional<ClientKeys> keys,
+                                             ClientHandler handler) {
+        return open(host, port, base, LinkRole.port(keys, LinkLimits.OF_CLIENTS, handler), InetAddress::getByName,
+            EmbeddedAeron.Tuning.NONE);
+    }
+
+    /**
+     * Opens a link that asks client ports, on any free port of the host. A port that lacks the key gives no answer.
+     *
+     * @param key empty for ports without keys
+     * @throws TransportException when the buffers find no room
+     */
+    public static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key) {
+        return open(host, ANY_PORT, base, LinkRole.client(key), InetAddress::getByName, EmbeddedAeron.Tuning.NONE);
+    }
+
+    static RequestLink open(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
+                            EmbeddedAeron.Tuning tuning) {
         final Endpoint bind = port == ANY_PORT ? SocketBuffers.freePort(host) : new Endpoint(host, port);
         final InetAddress address = AddressLookup.ask(bind, names)
             .orElseThrow(() -> new TransportException(
                 "cannot listen on UDP " + bind + ": the name is unknown; bind a numeric address of "
                     + "this host"))
             .getAddress();
+        if (role.isPort() && role.keys().isEmpty() && !address.isLoopbackAddress()) {
+            throw new IllegalArgumentException("the client port at " + host + " has no keys, so every host that "
+                + "reaches it could do all; give it client keys, or bind 127.0.0.1");
+        }
         // With port 0 the driver's own socket draws one: a number drawn here could be another's by then.
         final InetSocketAddress own = new InetSocketAddress(address, port);
         final BufferPlan plan = BufferPlan.of(Profile.SMALL, 0, SocketBuffers.granted(bind, own, SocketBuffers.WANTED),
             tuning.isOnThisHost(address));
         final LinkDirectory directory = LinkDirectory.claim(base);
         try {
-            final Gates gates = new Gates(key, PortName.Directory.OF_LINKS, TransportThreads.UNNAMED::warn);
-            return open(directory, gates, plan, own, names, tuning, handler);
+            return open(directory, role, plan, own, names, tuning);
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
         }
     }
 
-    private static RequestLink open(LinkDirectory directory, Gates gates, BufferPlan plan, InetSocketAddress own,
-                                    AddressLookup.NameService names, EmbeddedAeron.Tuning tuning,
-                                    RequestHandler handler) {
-        final EmbeddedAeron aeron = directory.launch(plan, gates, tuning);
+    private static RequestLink open(LinkDirectory directory, LinkRole role, BufferPlan plan, InetSocketAddress own,
+                                    AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
+        final EmbeddedAeron aeron = directory.launch(plan, role.gates(), tuning);
         try {
-            final RequestLink link = new RequestLink(directory, gates, plan, aeron, own, names, handler);
+            final RequestLink link = new RequestLink(directory, role, plan, aeron, own, names);
             link.thread.start();
             return link;
         } catch (RuntimeException | Error e) {
@@ -161,9 +191,9 @@ public final class RequestLink implements AutoCloseable {
         return address;
     }
 
-    /** Tells which cluster key is in use and what was dropped. Any thread may call this. */
+    /** Tells which key is in use and what was dropped. Any thread may call this. */
     public SealStatus sealStatus() {
-        return gates.status();
+        return role.gates().status();
     }
 
     /** Why it has stopped by itself, one line: it neither asks nor answers any more. Empty while it works. */
@@ -178,12 +208,16 @@ public final class RequestLink implements AutoCloseable {
      *         short: with the answer, or exceptionally with a {@link TimeoutException}, after which the question may
      *         still be answered over there, or with a {@link TransportException} when this link is closed
      * @throws IllegalArgumentException when it is longer than {@link #MAX_MESSAGE}
+     * @throws IllegalStateException    when this link is a client port
      */
     public CompletableFuture<byte[]> ask(Endpoint whom, byte[] question, Duration timeout) {
+        if (role.isPort()) {
+            throw new IllegalStateException("the client port " + address + " only answers; ask through another link");
+        }
         requireLength(question);
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
         send(new Question(whom, question, System.nanoTime() + timeout.toNanos(), timeout, answer));
-        if (ended) { // nobody looks at the queue any more
+        if (ended) { // the loop reads the queue no more
             answer.completeExceptionally(closed());
         }
         return answer;
@@ -209,36 +243,16 @@ public final class RequestLink implements AutoCloseable {
 
     private void send(Outgoing message) {
         outgoing.add(message);
-        aeron.wake();
-    }
-
-    private Subscription subscribe(String host, int port) {
-        final String endpoint = (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
-        final long registration =
-            aeron.client().asyncAddSubscription("aeron:udp?endpoint=" + endpoint, STREAM_ID, aeron::onImage,
-                this::onGone);
-        final long deadlineNs = System.nanoTime() + OPEN_TIMEOUT_NS;
-        while (true) {
-            aeron.invoke(false);
-            try {
-                final Subscription open = aeron.client().getSubscription(registration);
-                if (open != null && open.resolvedEndpoint() != null) {
-                    return open;
-                }
-            } catch (RegistrationException e) {
-                throw new TransportException("cannot listen on UDP " + endpoint + ": " + e.getMessage()
-                    + "; stop the process that has the port or choose another one", e);
-            }
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new TransportException("the media driver of " + endpoint + " did not answer within 10 s; is this "
-                    + "machine overloaded?");
-            }
+        if (Thread.currentThread() != thread) { // the loop looks at the queue before it sleeps
+            aeron.wake();
         }
     }
 
     private void run() {
         TimerSlack.lower();
         try {
+            keys.ifPresent(watch -> watch.start(TransportThreads.UNNAMED));
+            followKeys();
             loop();
         } catch (RuntimeException | Error e) {
             failure = Optional.of("link " + address + " has stopped: "
@@ -247,6 +261,7 @@ public final class RequestLink implements AutoCloseable {
                 e instanceof TransportException ? null : e);
         } finally {
             ended = true;
+            keys.ifPresent(KeyWatch::stop);
             aeron.close();
             directory.close();
             outgoing.forEach(message -> {
@@ -265,21 +280,39 @@ public final class RequestLink implements AutoCloseable {
             final long nowNs = System.nanoTime();
             int work = sendAll(nowNs);
             work += aeron.invoke(work > 0);
-            work += subscription.poll(assembler, POLL_LIMIT);
+            work += streams.poll();
             if (nowNs - timeoutsNs >= LOOK_AT_TIMEOUTS_NS) {
                 timeoutsNs = nowNs;
                 expireQuestions(nowNs);
+                followKeys();
+                releaseGone();
                 aeron.tellNews(nowNs);
             }
             if (nowNs - restNs >= 0) {
                 restNs = nowNs + REST_NS;
                 peers.values().removeIf(LinkPeer::restsIfIdle);
             }
-            if (work == 0) {
+            if (work == 0 && outgoing.isEmpty()) {
                 aeron.await(sleepNs(nowNs));
                 Thread.interrupted(); // with the mark no wait would last
             }
         }
+    }
+
+    private void followKeys() {
+        final Map<ClientKey, ClientGrant> current = keys.isPresent() ? keys.get().current() : admitted;
+        if (!current.equals(admitted)) {
+            streams.admitOnly(current);
+            peers.keySet().stream().filter(route -> route.stream.isClosed()).forEach(gone::add);
+        }
+        admitted = current;
+    }
+
+    private void releaseGone() {
+        for (final Route route : gone) {
+            Optional.ofNullable(peers.remove(route)).ifPresent(LinkPeer::close);
+        }
+        gone.clear();
     }
 
     private long sleepNs(long nowNs) {
@@ -300,81 +333,56 @@ public final class RequestLink implements AutoCloseable {
             switch (message) {
                 case Question question -> {
                     questions.put(++nextId, question);
-                    peer(question.whom).add(nextId, 0, address.port(), question.bytes, nowNs);
+                    peer(new Route(streams.own(), question.whom))
+                        .add(nextId, 0, address.port(), question.bytes, nowNs);
                 }
-                case Answer answer ->
-                    peer(answer.whom).add(answer.id, LinkFrame.ANSWER, address.port(), answer.bytes, nowNs);
+                case Answer answer -> enqueue(answer, nowNs);
             }
         }
-        for (final Map.Entry<Endpoint, LinkPeer> peer : peers.entrySet()) {
+        for (final Map.Entry<Route, LinkPeer> peer : peers.entrySet()) {
             try {
                 work += peer.getValue().flush(nowNs);
                 if (peer.getValue().takeProgress()) {
                     transferredNs = nowNs;
                 }
             } catch (AeronException e) { // no room: this one peer is tried again in a while
-                aeron.errors().onRefused(peer.getKey().toString(), e);
+                aeron.errors().onRefused(peer.getKey().whom.toString(), e);
             }
         }
         return work;
     }
 
-    private LinkPeer peer(Endpoint whom) {
-        return peers.computeIfAbsent(whom, endpoint -> new LinkPeer(
-            new AddressLookup(endpoint, names, Optional.empty(), System.nanoTime()),
-            new Outbound(aeron, STREAM_ID, true, counters), plan));
+    private void enqueue(Answer answer, long nowNs) {
+        if (answer.route.stream.isClosed()) {
+            return;
+        }
+        final LinkPeer peer = peer(answer.route);
+        if (role.limits().allows(peer.heldBytes(), answer.bytes.length, this::heldByPeers)) {
+            peer.add(answer.id, LinkFrame.ANSWER, address.port(), answer.bytes, nowNs);
+        }
+    }
+
+    private long heldByPeers() {
+        return peers.values().stream().mapToLong(LinkPeer::heldBytes).sum();
+    }
+
+    private LinkPeer peer(Route route) {
+        return peers.computeIfAbsent(route, added -> new LinkPeer(
+            new AddressLookup(added.whom, names, Optional.empty(), System.nanoTime()),
+            new Outbound(aeron, added.stream.id(), true, counters), plan));
     }
 
     private void expireQuestions(long nowNs) {
         for (final Iterator<Question> all = questions.values().iterator(); all.hasNext();) {
             final Question question = all.next();
             if (question.answer.isDone()) {
-                all.remove(); // whoever asked waits for it no more
+                all.remove(); // the caller has cancelled it
             } else if (nowNs - question.deadlineNs >= 0) {
                 all.remove();
                 question.answer.completeExceptionally(new TimeoutException(
                     "no answer from " + question.whom + " within " + question.timeout.toMillis() + " ms"));
             }
         }
-    }
-
-    private void onFrame(DirectBuffer buffer, int offset, int length, Header header) {
-        if (!LinkFrame.isWellFormed(buffer, offset, length)) {
-            return; // not of ours
-        }
-        final int flags = LinkFrame.flags(buffer, offset);
-        if ((flags & LinkFrame.END) == 0) {
-            transferredNs = System.nanoTime();
-        }
-        final LinkAssembly assembly = assemblies.computeIfAbsent(header.sessionId(),
-            session -> new LinkAssembly(new Endpoint(sourceHost(header), LinkFrame.port(buffer, offset))));
-        assembly.onPart(flags, buffer, offset + LinkFrame.HEADER, length - LinkFrame.HEADER)
-            .ifPresent(message -> onMessage(LinkFrame.id(buffer, offset), flags, assembly.sender(), message));
-    }
-
-    /** Aeron's name of a source is no {@link Endpoint}: it has IPv6 without brackets, and its port may be 0. */
-    private static String sourceHost(Header header) {
-        final String source = ((Image) header.context()).sourceIdentity();
-        return source.substring(0, source.lastIndexOf(':'));
-    }
-
-    private void onMessage(long id, int flags, Endpoint sender, byte[] message) {
-        if ((flags & LinkFrame.ANSWER) == 0) {
-            handler.onRequest(message, answer -> {
-                requireLength(answer);
-                send(new Answer(sender, id, answer));
-            });
-            return;
-        }
-        final Question question = questions.remove(id);
-        if (question != null) {
-            question.answer.complete(message);
-        }
-    }
-
-    private void onGone(Image image) {
-        assembler.freeSessionBuffer(image.sessionId());
-        assemblies.remove(image.sessionId());
     }
 
     private TransportException closed() {
@@ -388,6 +396,43 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
+    /** Passes questions to the handler, and answers to their futures. */
+    private final class Arrivals implements LinkStream.Listener {
+        @Override
+        public boolean onPart(int held, int length) {
+            transferredNs = System.nanoTime();
+            return role.limits().allows(held, length, streams::heldBytes);
+        }
+
+        @Override
+        public void onMessage(LinkStream stream, Endpoint sender, long id, int flags, byte[] message) {
+            if ((flags & LinkFrame.ANSWER) == 0) {
+                final Route route = new Route(stream, sender);
+                gone.remove(route); // it has connected again
+                role.handler().onRequest(stream.grant(), message, answer -> {
+                    requireLength(answer);
+                    send(new Answer(route, id, answer));
+                });
+                return;
+            }
+            final Question question = questions.remove(id);
+            if (question != null) {
+                question.answer.complete(message);
+            }
+        }
+
+        @Override
+        public void onGone(LinkStream stream, Endpoint sender) {
+            if (role.isPort()) { // otherwise short-lived clients would leave a socket each for a minute
+                gone.add(new Route(stream, sender));
+            }
+        }
+    }
+
+    /** Names a peer. Answers go back on the stream of their question, and so under its key. */
+    private record Route(LinkStream stream, Endpoint whom) {
+    }
+
     /** On its way from any thread to the loop. */
     private sealed interface Outgoing {}
 
@@ -396,6 +441,6 @@ public final class RequestLink implements AutoCloseable {
         implements Outgoing {
     }
 
-    private record Answer(Endpoint whom, long id, byte[] bytes) implements Outgoing {
+    private record Answer(Route route, long id, byte[] bytes) implements Outgoing {
     }
 }

@@ -21,6 +21,7 @@ final class SendFlow extends UnicastFlowControl {
     private final Report report = new Report();
     private NanoClock clock;
     private int sessionId;
+    private int streamId;
     private int initialTermId;
     private int termLength;
     private int positionBits;
@@ -44,6 +45,7 @@ final class SendFlow extends UnicastFlowControl {
         super.initialize(context, counters, channel, streamId, sessionId, registrationId, initialTermId, termLength);
         clock = context.nanoClock();
         this.sessionId = sessionId;
+        this.streamId = streamId;
         this.initialTermId = initialTermId;
         this.termLength = termLength;
         positionBits = LogBufferDescriptor.positionBitsToShift(termLength);
@@ -63,6 +65,10 @@ final class SendFlow extends UnicastFlowControl {
 
     void detach() {
         repair.abandon();
+    }
+
+    int streamId() {
+        return streamId;
     }
 
     int sessionId() {

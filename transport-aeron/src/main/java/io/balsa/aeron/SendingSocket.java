@@ -68,6 +68,9 @@ final class SendingSocket extends SendChannelEndpoint {
     @Override
     public void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
         final SendFlow flow = sockets.flows.sending(nak.sessionId());
+        if (flow != null && flow.streamId() != nak.streamId()) {
+            return; // the gate vouches for the stream only, and this session belongs to another key
+        }
         if (flow == null || flow.onNak(nak.termId(), nak.termOffset(), clock.nanoTime())) {
             super.onNakMessage(nak, buffer, length, source);
         }

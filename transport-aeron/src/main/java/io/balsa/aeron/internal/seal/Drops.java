@@ -17,12 +17,15 @@ final class Drops {
     /** Source addresses can be forged, so they must not decide how long the log grows. */
     static final int HOSTS_LOGGED = 16;
 
+    /** Is "cluster" or "client". */
+    private final String kind;
     private final String key;
     private final Consumer<String> operator;
     private final Map<DropReason, AtomicLong> counts = new EnumMap<>(DropReason.class);
     private final Map<DropReason, Set<InetAddress>> logged = new EnumMap<>(DropReason.class);
 
-    Drops(String key, Consumer<String> operator) {
+    Drops(String kind, String key, Consumer<String> operator) {
+        this.kind = kind;
         this.key = key;
         this.operator = operator;
         for (final DropReason reason : DropReason.values()) {
@@ -51,8 +54,8 @@ final class Drops {
 
     private Optional<String> advice(DropReason reason) {
         return switch (reason) {
-            case UNSEALED -> Optional.of("the sender uses no cluster key. If it belongs here, give it the key");
-            case WRONG_KEY -> Optional.of("the sender uses a cluster key that this process lacks (here: " + key
+            case UNSEALED -> Optional.of("the sender uses no " + kind + " key. If it belongs here, give it the key");
+            case WRONG_KEY -> Optional.of("the sender uses a " + kind + " key that this process lacks (here: " + key
                 + "). If it belongs here, give both the same key");
             case DAMAGED -> Optional.of("they were cut, altered or forged. Check the network from that host");
             case MISDIRECTED -> Optional.of("another node or cluster than the expected one answers there. Check the "

@@ -2,32 +2,73 @@ package io.balsa.aeron.internal.seal;
 
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.SealStatus;
 import org.agrona.concurrent.NanoClock;
 
-/** Makes the gate of each socket of one media driver, as the cluster key or its absence demands. */
+/** Makes the gate of each socket of one media driver, as its keys or their absence demand. */
 public final class Gates {
     private final PortName.Directory ports;
+    private final boolean sealsByStream;
     private final boolean sendsSealed;
     private final boolean acceptsUnsealed;
     private final Drops drops;
     private final Optional<SealContext> context;
     private NanoClock clock = System::nanoTime;
 
-    /** @param operator takes warnings, on the driver's thread */
+    /**
+     * Describes the gates of a process in a cluster.
+     *
+     * @param operator takes warnings, on the driver's thread
+     */
     public Gates(Optional<ClusterKey> key, PortName.Directory ports, Consumer<String> operator) {
+        this(ports, key.map(HandshakeKey::of), false, key.map(ClusterKey::sendsSealed).orElse(false),
+            key.map(ClusterKey::acceptsUnsealed).orElse(true),
+            new Drops("cluster", key.map(ClusterKey::fingerprints).orElse(SealStatus.NONE.key()), operator));
+    }
+
+    private Gates(PortName.Directory ports, Optional<List<HandshakeKey>> keys, boolean sealsByStream,
+                  boolean sendsSealed, boolean acceptsUnsealed, Drops drops) {
         this.ports = ports;
-        sendsSealed = key.map(ClusterKey::sendsSealed).orElse(false);
-        acceptsUnsealed = key.map(ClusterKey::acceptsUnsealed).orElse(true);
-        drops = new Drops(key.map(ClusterKey::fingerprints).orElse(SealStatus.NONE.key()), operator);
-        context = key.map(present -> new SealContext(HandshakeKey.of(present), drops, () -> clock.nanoTime(),
-            new SecureRandom(), new Session.Scratch(), Session.KEY_BUDGET));
+        this.sealsByStream = sealsByStream;
+        this.sendsSealed = sendsSealed;
+        this.acceptsUnsealed = acceptsUnsealed;
+        this.drops = drops;
+        context = keys.map(accepted -> new SealContext(accepted, drops, () -> clock.nanoTime(), new SecureRandom(),
+            new Session.Scratch(), Session.KEY_BUDGET));
         context.ifPresent(SealContext::warmUp);
+    }
+
+    /**
+     * Describes the gates of a client or a client port, which pass nothing until a key is {@link #admit admitted}.
+     *
+     * @param keyName a public name of the keys; empty for gates that pass unsealed datagrams, and those only
+     */
+    public static Gates forClientKeys(Optional<String> keyName, PortName.Directory ports, Consumer<String> operator) {
+        return new Gates(ports, keyName.map(name -> new ArrayList<>()), true, keyName.isPresent(), keyName.isEmpty(),
+            new Drops("client", keyName.orElse(SealStatus.NONE.key()), operator));
+    }
+
+    /** Lets the holders of a client key use its stream, and no other. Driver's thread only. */
+    public void admit(int stream, byte[] secret) {
+        context.orElseThrow().keys().add(HandshakeKey.ofClient(stream, secret));
+    }
+
+    /**
+     * Ends the sessions of the client key of this stream. Their ids stay taken until they are idle, so a recorded
+     * handshake opens none of them again when the key returns. Driver's thread only.
+     */
+    public void revoke(int stream) {
+        final List<HandshakeKey> keys = context.orElseThrow().keys();
+        keys.stream().filter(key -> key.stream() == stream).forEach(HandshakeKey::revoke);
+        keys.removeIf(HandshakeKey::isRevoked);
     }
 
     /** Makes the gates read the driver's clock; called before the first gate is made. */
@@ -36,9 +77,13 @@ public final class Gates {
     }
 
     public Gate sendingTo(InetSocketAddress address, Gate.Wire wire) {
-        return sendsSealed ? new Initiator(context.orElseThrow(), wire, name -> ports.expects(name, address),
-            () -> ports.uses(address))
-            : new Gate.Unsealed(wire, drops);
+        if (!sendsSealed) {
+            return new Gate.Unsealed(wire, drops);
+        }
+        final Function<SealContext, Initiator> initiator =
+            keys -> new Initiator(keys, wire, name -> ports.expects(name, address), () -> ports.uses(address));
+        return sealsByStream ? new KeyedInitiators(context.orElseThrow(), initiator)
+            : initiator.apply(context.orElseThrow());
     }
 
     public Gate listeningAt(InetSocketAddress bound, Gate.Wire wire, Gate.Wire quietWire) {
@@ -56,9 +101,9 @@ public final class Gates {
         return drops.status();
     }
 
-    /** Returns a warning where other hosts can use this port without a key. */
+    /** Returns a warning where other hosts can use a port of the cluster without a key. */
     public Optional<String> exposure(InetSocketAddress bound) {
-        if (!acceptsUnsealed || bound.getAddress().isLoopbackAddress()) {
+        if (sealsByStream || !acceptsUnsealed || bound.getAddress().isLoopbackAddress()) {
             return Optional.empty();
         }
         return Optional.of("UDP " + new Endpoint(bound.getAddress().getHostAddress(), bound.getPort())

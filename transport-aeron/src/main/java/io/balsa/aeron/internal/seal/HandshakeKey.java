@@ -1,5 +1,7 @@
 package io.balsa.aeron.internal.seal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.List;
@@ -10,12 +12,16 @@ import javax.crypto.spec.SecretKeySpec;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.internal.Hmac;
 
-/** Authenticates handshakes and derives session keys, for one entry of a cluster key. For one thread. */
+/** Authenticates handshakes and derives session keys, for a client key or a cluster key's entry. For one thread. */
 final class HandshakeKey {
     private final Hmac messages;
     private final Hmac sessions;
+    /** The only stream of a client key; {@link StreamIds#NONE} for a cluster key, which may use all. */
+    private final int stream;
+    private boolean isRevoked;
 
-    private HandshakeKey(byte[] messages, byte[] sessions) {
+    private HandshakeKey(byte[] messages, byte[] sessions, int stream) {
+        this.stream = stream;
         this.messages = new Hmac(messages);
         this.sessions = new Hmac(sessions);
     }
@@ -24,8 +30,32 @@ final class HandshakeKey {
     static List<HandshakeKey> of(ClusterKey key) {
         final List<byte[]> messages = key.acceptedSecrets("datagram handshake 1");
         final List<byte[]> sessions = key.acceptedSecrets("datagram session 1");
-        return IntStream.range(0, messages.size()).mapToObj(i -> new HandshakeKey(messages.get(i), sessions.get(i)))
-            .toList();
+        return IntStream.range(0, messages.size())
+            .mapToObj(i -> new HandshakeKey(messages.get(i), sessions.get(i), StreamIds.NONE)).toList();
+    }
+
+    static HandshakeKey ofClient(int stream, byte[] secret) {
+        final Hmac key = new Hmac(secret);
+        return new HandshakeKey(key.derive("client handshake 1".getBytes(UTF_8)),
+            key.derive("client session 1".getBytes(UTF_8)), stream);
+    }
+
+    int stream() {
+        return stream;
+    }
+
+    /** Returns whether a holder of this key may send an opened datagram, which ends at the buffer's position. */
+    boolean covers(ByteBuffer opened) {
+        return stream == StreamIds.NONE || stream == StreamIds.of(opened, 0, opened.position());
+    }
+
+    /** Ends all sessions under this key, for good. */
+    void revoke() {
+        isRevoked = true;
+    }
+
+    boolean isRevoked() {
+        return isRevoked;
     }
 
     ByteBuffer sign(Handshake handshake, int kind) {

@@ -85,6 +85,16 @@ final class Initiator implements Gate {
         return false;
     }
 
+    /** Returns whether a handshake or a session of this end has this id. */
+    boolean has(int session) {
+        return (hello != null && hello.session() == session) || (next != null && next.handshake().session() == session)
+            || (current != null && current.handshake().session() == session);
+    }
+
+    boolean isRevoked() {
+        return key.isRevoked();
+    }
+
     private void shakeHands(InetSocketAddress to, long nowNs) {
         retryNs = nowNs + RETRY_NS;
         if (next != null && nowNs - confirmedNs < CONFIRM_TIMEOUT_NS) {

@@ -8,21 +8,29 @@ public record PortName(long clusterId, int nodeId, int lane) {
     public static final int SNAPSHOTS = 2;
     /** Links have no identity but their key. */
     static final PortName LINK = new PortName(0, 0, 3);
+    static final PortName CLIENT_PORT = new PortName(0, 0, 4);
+    static final PortName CLIENT = new PortName(0, 0, 5);
     static final PortName UNKNOWN = new PortName(0, 0, 0);
 
     /** Knows which port belongs at an address. */
     public interface Directory {
-        Directory OF_LINKS = new Directory() {
-            @Override
-            public PortName own(InetSocketAddress bound) {
-                return LINK;
-            }
+        Directory OF_LINKS = between(LINK, LINK);
+        Directory OF_CLIENT_PORTS = between(CLIENT_PORT, CLIENT);
+        Directory OF_CLIENTS = between(CLIENT, CLIENT_PORT);
 
-            @Override
-            public boolean expects(PortName name, InetSocketAddress address) {
-                return name.equals(LINK);
-            }
-        };
+        private static Directory between(PortName here, PortName there) {
+            return new Directory() {
+                @Override
+                public PortName own(InetSocketAddress bound) {
+                    return here;
+                }
+
+                @Override
+                public boolean expects(PortName name, InetSocketAddress address) {
+                    return name.equals(there);
+                }
+            };
+        }
 
         /** Names a port of this process. */
         PortName own(InetSocketAddress bound);

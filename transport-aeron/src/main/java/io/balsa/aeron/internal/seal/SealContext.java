@@ -11,7 +11,7 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Holds what the sealed sockets of one media driver share.
  *
- * @param keys      the accepted ones; an initiator uses the first
+ * @param keys      the accepted ones; an initiator uses the first. Client keys come and go on the driver's thread
  * @param random    must be unpredictable
  * @param keyBudget see {@link Session#KEY_BUDGET}
  */
@@ -19,6 +19,10 @@ record SealContext(List<HandshakeKey> keys, Drops drops, NanoClock clock, Random
                    Session.Scratch scratch, long keyBudget) {
     Session newSession(HandshakeKey key, Handshake handshake, int sends) {
         return new Session(key, handshake, sends, scratch, keyBudget);
+    }
+
+    SealContext withOnly(HandshakeKey key) {
+        return new SealContext(List.of(key), drops, clock, random, scratch, keyBudget);
     }
 
     /** Opens a datagram in its place, or counts why that failed. */
@@ -32,9 +36,9 @@ record SealContext(List<HandshakeKey> keys, Drops drops, NanoClock clock, Random
 
     /** Loads the JDK's cryptography, which takes longer than a running loop may pause. */
     void warmUp() {
+        final HandshakeKey key = HandshakeKey.ofClient(StreamIds.NONE, new byte[1]);
         final Handshake handshake = Handshake.begin(random);
-        final ByteBuffer sealed = newSession(keys.getFirst(), handshake, Envelope.DATA).seal(ByteBuffer.allocate(1));
-        newSession(keys.getFirst(), handshake, Envelope.REPLY)
-            .open(ByteBuffer.allocate(sealed.remaining()).put(sealed));
+        final ByteBuffer sealed = newSession(key, handshake, Envelope.DATA).seal(ByteBuffer.allocate(1));
+        newSession(key, handshake, Envelope.REPLY).open(ByteBuffer.allocate(sealed.remaining()).put(sealed));
     }
 }

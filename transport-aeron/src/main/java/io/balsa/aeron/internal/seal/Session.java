@@ -25,6 +25,7 @@ final class Session {
     static final int WINDOW = 256;
     private static final int NONCE_BYTES = 12;
 
+    private final HandshakeKey key;
     private final Handshake handshake;
     private final int sends;
     private final SecretKey sealingKey;
@@ -50,6 +51,7 @@ final class Session {
 
     /** Opens the end that sends {@link Envelope#DATA}, or the end that sends {@link Envelope#REPLY}. */
     Session(HandshakeKey key, Handshake handshake, int sends, Scratch scratch, long budget) {
+        this.key = key;
         this.handshake = handshake;
         this.sends = sends;
         this.budget = budget;
@@ -98,6 +100,9 @@ final class Session {
         if (length < Envelope.OVERHEAD || isGivenUp()) {
             return Optional.of(DropReason.DAMAGED);
         }
+        if (key.isRevoked()) {
+            return Optional.of(DropReason.STALE);
+        }
         final long number = Envelope.counter(received);
         final int slot = (int) (number & (WINDOW - 1));
         if (number <= accepted[slot]) {
@@ -115,12 +120,13 @@ final class Session {
         }
         accepted[slot] = number;
         received.clear().put(plain, 0, length - Envelope.OVERHEAD);
-        return Optional.empty();
+        final boolean endsHandshake = sends == Envelope.DATA && received.position() == 0;
+        return endsHandshake || key.covers(received) ? Optional.empty() : Optional.of(DropReason.DAMAGED);
     }
 
-    private void begin(Cipher cipher, int mode, SecretKey key, long number) throws GeneralSecurityException {
+    private void begin(Cipher cipher, int mode, SecretKey secret, long number) throws GeneralSecurityException {
         nonce.putLong(NONCE_BYTES - Long.BYTES, number);
-        cipher.init(mode, key, new GCMParameterSpec(Envelope.TAG * Byte.SIZE, nonce.array()));
+        cipher.init(mode, secret, new GCMParameterSpec(Envelope.TAG * Byte.SIZE, nonce.array()));
         cipher.updateAAD(sealed, 0, Envelope.HEADER);
     }
 

@@ -23,7 +23,7 @@ final class GatePair {
 
     final CachedNanoClock clock = new CachedNanoClock();
     final List<String> log = new ArrayList<>();
-    final Drops drops = new Drops("test", log::add);
+    final Drops drops = new Drops("cluster", "test", log::add);
     /** All that either end has written, whether or not its socket took it. */
     final List<byte[]> recorded = new ArrayList<>();
     final List<String> delivered = new ArrayList<>();

@@ -1,0 +1,117 @@
+package io.balsa.aeron;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+
+import io.balsa.aeron.internal.Hmac;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the secret with which a client proves itself at a client port, whose {@link ClientKeys} say what it may do.
+ * Immutable; no message and no {@link #toString()} shows it.
+ *
+ * <p>Its text is 32 random bytes in Base64; {@code #} begins a comment. Holders of one key can pose as a member to each
+ * other, so give each service its own.
+ */
+@NullMarked
+public final class ClientKey {
+    private static final int FINGERPRINT_BYTES = 4;
+    /** Keeps the streams of keys apart from the fixed ones. */
+    private static final int FIRST_STREAM = 1 << 30;
+
+    private final byte[] bytes;
+
+    private ClientKey(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    /** Returns a new random key. */
+    public static ClientKey generate() {
+        final byte[] bytes = new byte[ClusterKey.KEY_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return new ClientKey(bytes);
+    }
+
+    /**
+     * Reads the text of a key.
+     *
+     * @throws IllegalArgumentException when the text has another form
+     */
+    public static ClientKey parse(String text) {
+        return parse(text, "client key");
+    }
+
+    static ClientKey parse(String text, String source) {
+        final List<String> words = ClusterKey.SEPARATOR.splitAsStream(text).filter(word -> !word.isEmpty()).toList();
+        if (words.size() != 1 || !ClusterKey.KEY.matcher(words.getFirst()).matches()) {
+            throw new IllegalArgumentException(source + " is not one key of " + ClusterKey.KEY_BYTES
+                + " bytes in Base64; make one with 'openssl rand -base64 32'");
+        }
+        return new ClientKey(Base64.getDecoder().decode(words.getFirst()));
+    }
+
+    /**
+     * Reads a key file. Only its owner may have access; a file of root may be readable by its group too.
+     *
+     * @throws IllegalArgumentException when the file is unreadable, is open to other users, or holds something else
+     */
+    public static ClientKey read(Path file) {
+        return parse(KeyFile.CLIENT.read(file), KeyFile.CLIENT.name(file));
+    }
+
+    /**
+     * Writes this key to a new file that only its owner can read.
+     *
+     * @throws IllegalArgumentException when the file exists or cannot be made
+     */
+    public void write(Path file) {
+        KeyFile.CLIENT.create(file, text() + "\n");
+    }
+
+    /** Returns the secret as text, for {@link #parse} or a line of {@link ClientKeys}. */
+    public String text() {
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    /** Returns a public name of this key, such as {@code 5f0c9a1e}. */
+    String fingerprint() {
+        return HexFormat.of().formatHex(derive("balsa client fingerprint"), 0, FINGERPRINT_BYTES);
+    }
+
+    /** Returns the id of the only Aeron stream that holders of this key may use, in both directions. */
+    int stream() {
+        return FIRST_STREAM | ByteBuffer.wrap(derive("balsa client stream 1")).getInt() >>> 2;
+    }
+
+    /** Returns the secret of the seal. Its label differs from all of a {@link ClusterKey}. */
+    byte[] sealSecret() {
+        return derive("balsa client seal 1");
+    }
+
+    private byte[] derive(String label) {
+        return new Hmac(bytes).derive(label.getBytes(UTF_8));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClientKey that && MessageDigest.isEqual(bytes, that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return fingerprint().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "ClientKey[" + fingerprint() + "]";
+    }
+}

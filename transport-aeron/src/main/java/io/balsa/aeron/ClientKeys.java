@@ -1,0 +1,131 @@
+package io.balsa.aeron;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import io.balsa.aeron.ClientGrant.Right;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the keys that a client port accepts, at most 64, and what each allows. Immutable; no message and no
+ * {@link #toString()} shows a secret.
+ *
+ * <p>A line has a name, a {@link ClientKey}, its {@link Right rights}, and optionally the prefix of the groups in which
+ * they hold. {@code #} begins a comment. A list without keys admits no client.
+ *
+ * <pre>
+ * trader    KEY   query,submit   orders-
+ * operator  KEY   admin,backup
+ * </pre>
+ */
+@NullMarked
+public final class ClientKeys {
+    static final int MAX_KEYS = 64;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,40}");
+    private static final Pattern COMMENT = Pattern.compile("#.*|\\uFEFF");
+    private static final Pattern SPACE = Pattern.compile("\\h+");
+
+    private final Map<ClientKey, ClientGrant> grants;
+    private final Optional<Path> file;
+
+    private ClientKeys(Map<ClientKey, ClientGrant> grants, Optional<Path> file) {
+        this.grants = Collections.unmodifiableMap(grants);
+        this.file = file;
+    }
+
+    /**
+     * Reads a list that never changes.
+     *
+     * @throws IllegalArgumentException when a line has another form
+     */
+    public static ClientKeys parse(String text) {
+        return new ClientKeys(grants(text, "client keys"), Optional.empty());
+    }
+
+    /**
+     * Reads a list from a file. A port that is given the result follows the file: a change takes effect in about a
+     * second, and ends the sessions of removed keys. While the file is unreadable or wrong, the port logs a warning and
+     * keeps the keys that it has.
+     *
+     * @throws IllegalArgumentException when the file is unreadable, is open to other users, or has a wrong line
+     */
+    public static ClientKeys read(Path file) {
+        return new ClientKeys(grants(KeyFile.CLIENTS.read(file), KeyFile.CLIENTS.name(file)), Optional.of(file));
+    }
+
+    Map<ClientKey, ClientGrant> grants() {
+        return grants;
+    }
+
+    Optional<Path> file() {
+        return file;
+    }
+
+    /** Messages quote no word of a wrong line, since a secret may stand in any column. */
+    private static Map<ClientKey, ClientGrant> grants(String text, String source) {
+        final Map<ClientKey, ClientGrant> grants = new LinkedHashMap<>();
+        final Map<String, Integer> lineOfName = new HashMap<>();
+        final Map<Integer, Integer> lineOfStream = new HashMap<>();
+        final List<String> lines = text.lines().toList();
+        for (int number = 1; number <= lines.size(); number++) {
+            final List<String> words = SPACE.splitAsStream(COMMENT.matcher(lines.get(number - 1)).replaceAll(""))
+                .filter(word -> !word.isEmpty()).toList();
+            if (words.isEmpty()) {
+                continue;
+            }
+            final String where = source + ", line " + number;
+            final ClientGrant grant = grant(words, where);
+            final ClientKey key = ClientKey.parse(words.get(1), where + ": the second word");
+            requireNew(lineOfName.put(grant.name(), number), where + ": the name");
+            requireNew(lineOfStream.put(key.stream(), number), where + ": the key, or the id derived from it,");
+            grants.put(key, grant);
+        }
+        if (grants.size() > MAX_KEYS) {
+            throw new IllegalArgumentException(source + " has " + grants.size() + " keys; keep at most " + MAX_KEYS
+                + ", one for each service");
+        }
+        return grants;
+    }
+
+    private static ClientGrant grant(List<String> words, String where) {
+        if (words.size() < 3 || words.size() > 4 || words.get(2).endsWith(",")) {
+            throw new IllegalArgumentException(
+                where + ": write NAME KEY RIGHTS [GROUP-PREFIX], with commas and no spaces between the rights");
+        }
+        if (!NAME.matcher(words.getFirst()).matches()) {
+            throw new IllegalArgumentException(
+                where + ": begin with a name of 1 to 40 letters, digits, '.', '_' or '-'");
+        }
+        final Set<Right> rights = EnumSet.noneOf(Right.class);
+        for (final String word : words.get(2).split(",", -1)) {
+            rights.add(Arrays.stream(Right.values()).filter(right -> right.toString().equals(word)).findAny()
+                .orElseThrow(() -> new IllegalArgumentException(
+                    where + ": the third word has an unknown right; choose from " + List.of(Right.values()))));
+        }
+        return new ClientGrant(words.getFirst(), rights, words.size() == 4 ? words.get(3) : "");
+    }
+
+    private static void requireNew(@Nullable Integer formerLine, String what) {
+        if (formerLine != null) {
+            throw new IllegalArgumentException(what + " is also in line " + formerLine + "; give each line its own");
+        }
+    }
+
+    /** Returns the names and fingerprints. */
+    @Override
+    public String toString() {
+        return "ClientKeys" + grants.entrySet().stream()
+            .map(entry -> entry.getValue().name() + " " + entry.getKey().fingerprint()).toList();
+    }
+}

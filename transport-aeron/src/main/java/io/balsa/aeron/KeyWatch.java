@@ -1,0 +1,84 @@
+package io.balsa.aeron;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Rereads the file of a port's {@link ClientKeys}, on a thread of its own: the link must not wait for a disk. */
+final class KeyWatch {
+    private static final Duration INTERVAL = Duration.ofMillis(400);
+
+    private final Optional<Path> file;
+    private final Consumer<String> operator;
+    private volatile Map<ClientKey, ClientGrant> current;
+    private volatile boolean isStopped;
+    private Reading last;
+    private Reading handled;
+
+    private sealed interface Reading {}
+
+    private record Found(Map<ClientKey, ClientGrant> grants) implements Reading {
+    }
+
+    private record Failed(String why) implements Reading {
+    }
+
+    KeyWatch(ClientKeys keys, Consumer<String> operator) {
+        this.operator = operator;
+        file = keys.file();
+        current = keys.grants();
+        last = new Found(current);
+        handled = last;
+    }
+
+    /** Returns the keys in force; the same object until they change. Any thread. */
+    Map<ClientKey, ClientGrant> current() {
+        return current;
+    }
+
+    void start(TransportThreads threads) {
+        if (file.isPresent()) {
+            threads.start("client-keys", this::run);
+        }
+    }
+
+    /** Lets the thread end, without waiting for it. */
+    void stop() {
+        isStopped = true;
+    }
+
+    private void run() {
+        try {
+            while (!isStopped) {
+                reread();
+                Thread.sleep(INTERVAL);
+            }
+        } catch (InterruptedException e) {
+            operator.accept("the thread that follows " + file.orElseThrow() + " was interrupted, so the client keys "
+                + "stay as they are; restart the port");
+        }
+    }
+
+    /** Acts on what two readings in a row have found, since a single one may meet a half-written file. */
+    void reread() {
+        final Reading reading = read();
+        if (reading.equals(last) && !reading.equals(handled)) {
+            handled = reading;
+            switch (reading) {
+                case Found found -> current = found.grants;
+                case Failed failed -> operator.accept("the former client keys stay in force: " + failed.why);
+            }
+        }
+        last = reading;
+    }
+
+    private Reading read() {
+        try {
+            return new Found(ClientKeys.read(file.orElseThrow()).grants());
+        } catch (IllegalArgumentException e) {
+            return new Failed(e.getMessage());
+        }
+    }
+}

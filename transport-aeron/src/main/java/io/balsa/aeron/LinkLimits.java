@@ -1,0 +1,23 @@
+package io.balsa.aeron;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Bounds what the senders of a link can make it hold. The bytes hold for waiting answers, and again for incomplete
+ * requests.
+ *
+ * @param connections  how many may send at once
+ * @param assuredBytes what each may take, whatever the others do
+ * @param bytesOfOne   what one may take
+ * @param bytesOfAll   what all may take before each is held to the assured bytes
+ */
+record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
+    /** For the processes of one cluster, which trust each other. */
+    static final LinkLimits NONE = new LinkLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+    static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * RequestLink.MAX_MESSAGE, 64 << 20);
+
+    /** Returns whether one sender, which holds so many bytes, may take more. */
+    boolean allows(long held, long more, LongSupplier heldByAll) {
+        return held + more <= assuredBytes || (held + more <= bytesOfOne && heldByAll.getAsLong() + more <= bytesOfAll);
+    }
+}

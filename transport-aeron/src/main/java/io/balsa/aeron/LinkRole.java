@@ -1,0 +1,42 @@
+package io.balsa.aeron;
+
+import java.util.Optional;
+
+import io.balsa.aeron.internal.seal.Gates;
+import io.balsa.aeron.internal.seal.PortName;
+
+/**
+ * Holds what differs between a link of a cluster, a client port and a client.
+ *
+ * @param stream carries the link's questions; a port with keys answers on the streams of those keys
+ */
+record LinkRole(Gates gates, int stream, Optional<ClientKeys> keys, LinkLimits limits, ClientHandler handler) {
+    /** Differs from the stream of a cluster's links, so that the two kinds never mistake each other's messages. */
+    private static final int KEYLESS_CLIENTS = 1102;
+
+    static LinkRole inCluster(Optional<ClusterKey> key, RequestHandler handler) {
+        return new LinkRole(new Gates(key, PortName.Directory.OF_LINKS, TransportThreads.UNNAMED::warn),
+            RequestLink.STREAM_ID, Optional.empty(), LinkLimits.NONE,
+            (grant, request, reply) -> handler.onRequest(request, reply));
+    }
+
+    static LinkRole port(Optional<ClientKeys> keys, LinkLimits limits, ClientHandler handler) {
+        return new LinkRole(gates(keys.map(list -> "a list of client keys"), PortName.Directory.OF_CLIENT_PORTS),
+            KEYLESS_CLIENTS, keys, limits, handler);
+    }
+
+    static LinkRole client(Optional<ClientKey> key) {
+        final Gates gates = gates(key.map(ClientKey::fingerprint), PortName.Directory.OF_CLIENTS);
+        key.ifPresent(own -> gates.admit(own.stream(), own.sealSecret()));
+        return new LinkRole(gates, key.map(ClientKey::stream).orElse(KEYLESS_CLIENTS), Optional.empty(),
+            LinkLimits.NONE, (grant, request, reply) -> {});
+    }
+
+    private static Gates gates(Optional<String> keyName, PortName.Directory ports) {
+        return Gates.forClientKeys(keyName, ports, TransportThreads.UNNAMED::warn);
+    }
+
+    boolean isPort() {
+        return !limits.equals(LinkLimits.NONE);
+    }
+}

@@ -1,0 +1,170 @@
+package io.balsa.aeron;
+
+import java.util.Optional;
+
+import io.aeron.Aeron;
+import io.aeron.Image;
+import io.aeron.ImageFragmentAssembler;
+import io.aeron.Subscription;
+import io.aeron.logbuffer.FragmentHandler;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.logbuffer.Header;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+
+/**
+ * Receives the messages of one Aeron stream for a {@link RequestLink}. At a client port each key has one, so the
+ * subscription tells who sent a message; the ids in a frame's own header are the sender's word. Loop thread only.
+ */
+final class LinkStream implements FragmentHandler {
+    private static final int POLL_LIMIT = 64;
+    /** Aeron's limit with the shortest terms. */
+    private static final int LONGEST_FRAME = BufferPlan.CONTROL_TERM / 8;
+
+    private final Aeron client;
+    private final int id;
+    private final long registration;
+    private final Listener listener;
+    private final Int2ObjectHashMap<Connection> connections = new Int2ObjectHashMap<>();
+    /** Null until the driver has made it. */
+    private Subscription subscription;
+    private ClientGrant grant;
+    private boolean isClosed;
+
+    /** Takes what arrives. */
+    interface Listener {
+        /** Returns whether a message of several parts, of which so many bytes have come, may go on. */
+        boolean onPart(int held, int length);
+
+        void onMessage(LinkStream stream, Endpoint sender, long id, int flags, byte[] message);
+
+        /** Called within the driver's turn when the last connection of a sender has ended. */
+        void onGone(LinkStream stream, Endpoint sender);
+    }
+
+    LinkStream(EmbeddedAeron aeron, String channel, int id, ClientGrant grant, Listener listener) {
+        this.id = id;
+        this.grant = grant;
+        this.listener = listener;
+        client = aeron.client();
+        registration = client.asyncAddSubscription(channel, id, aeron::onImage, this::onGone);
+    }
+
+    int id() {
+        return id;
+    }
+
+    ClientGrant grant() {
+        return grant;
+    }
+
+    void grant(ClientGrant changed) {
+        grant = changed;
+    }
+
+    /** Returns the address of the socket, once that is open. */
+    Optional<Endpoint> address() {
+        return isOpen() ? Optional.ofNullable(subscription.resolvedEndpoint()).map(Endpoint::parse) : Optional.empty();
+    }
+
+    int poll() {
+        return isOpen() ? subscription.poll(this, POLL_LIMIT) : 0;
+    }
+
+    private boolean isOpen() {
+        if (subscription == null) {
+            subscription = client.getSubscription(registration);
+        }
+        return subscription != null;
+    }
+
+    /** Returns the bytes of all incomplete messages. */
+    long heldBytes() {
+        long bytes = 0;
+        for (final Connection connection : connections.values()) {
+            bytes += connection.assembly == null ? 0 : connection.assembly.heldBytes();
+        }
+        return bytes;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void close() {
+        isClosed = true;
+        if (subscription == null) {
+            client.asyncRemoveSubscription(registration);
+        } else {
+            subscription.close();
+        }
+    }
+
+    @Override
+    public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
+        final Image image = (Image) header.context();
+        Connection connection = connections.get(image.sessionId());
+        if (connection == null) {
+            connection = new Connection(image.sourceIdentity());
+            connections.put(image.sessionId(), connection);
+        }
+        connection.onFragment(buffer, offset, length, header);
+    }
+
+    private void onGone(Image image) {
+        final Connection gone = connections.remove(image.sessionId());
+        if (gone != null && gone.assembly != null && !hears(gone.assembly.sender())) {
+            listener.onGone(this, gone.assembly.sender());
+        }
+    }
+
+    private boolean hears(Endpoint sender) {
+        for (final Connection connection : connections.values()) {
+            if (connection.assembly != null && connection.assembly.sender().equals(sender)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Joins the fragments of one image to frames, and those to messages. */
+    private final class Connection {
+        private final String host;
+        private final ImageFragmentAssembler fragments = new ImageFragmentAssembler(this::onFrame);
+        private long frameBytes;
+        /** Null until the first frame has named the sender's port. */
+        private LinkAssembly assembly;
+
+        /** Aeron's name of a source is no {@link Endpoint}: it has IPv6 without brackets, and its port may be 0. */
+        Connection(String source) {
+            host = source.substring(0, source.lastIndexOf(':'));
+        }
+
+        void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
+            frameBytes = (header.flags() & FrameDescriptor.BEGIN_FRAG_FLAG) != 0 ? length : frameBytes + length;
+            if (frameBytes <= LONGEST_FRAME) { // Aeron's assembler would grow without limit
+                fragments.onFragment(buffer, offset, length, header);
+            }
+        }
+
+        private void onFrame(DirectBuffer buffer, int offset, int length, Header header) {
+            if (!LinkFrame.isWellFormed(buffer, offset, length)) {
+                return;
+            }
+            if (assembly == null) {
+                assembly = new LinkAssembly(new Endpoint(host, LinkFrame.port(buffer, offset)));
+            }
+            final int flags = LinkFrame.flags(buffer, offset);
+            if ((flags & LinkFrame.END) == 0 && !listener.onPart(assembly.heldBytes(), length)) {
+                assembly.drop();
+                return;
+            }
+            final Optional<byte[]> message =
+                assembly.onPart(flags, buffer, offset + LinkFrame.HEADER, length - LinkFrame.HEADER);
+            if (message.isPresent()) {
+                listener.onMessage(LinkStream.this, assembly.sender(), LinkFrame.id(buffer, offset), flags,
+                    message.get());
+            }
+        }
+    }
+}

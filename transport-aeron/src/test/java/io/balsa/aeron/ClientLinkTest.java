@@ -1,0 +1,289 @@
+package io.balsa.aeron;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Client ports and their clients, on loopback sockets. */
+@Timeout(120)
+final class ClientLinkTest {
+    private static final String HOST = "127.0.0.1";
+    private static final Duration PATIENCE = Duration.ofSeconds(100);
+    private static final Duration ATTEMPT = Duration.ofMillis(200);
+    private static final ClientKey ADA = ClientKey.parse("A".repeat(43) + "=");
+    private static final ClientKey BOB = ClientKey.parse("Q".repeat(43) + "=");
+    private static final String BOTH = line("ada", ADA, "query") + line("bob", BOB, "submit orders-");
+    private static final ClientHandler ECHO = (grant, request, reply) -> reply.send(request);
+
+    @TempDir
+    private Path dir;
+    private final List<RequestLink> links = new ArrayList<>();
+    /** The key's name and the text of each request that {@link #tellGrant} saw. */
+    private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+
+    @AfterEach
+    void closeLinks() {
+        links.forEach(RequestLink::close);
+        links.forEach(link -> assertEquals(Optional.empty(), link.failure()));
+    }
+
+    @Test
+    void theHandlerLearnsTheKeyOfEachRequest() {
+        final RequestLink port = port(ClientKeys.parse(BOTH), this::tellGrant);
+        final RequestLink ada = client(ADA);
+        final RequestLink bob = client(BOB);
+        assertEquals("ada [query] ", ask(ada, port, "1"));
+        assertEquals("bob [submit] orders-", ask(bob, port, "2"));
+        assertEquals("ada [query] ", ask(client(ADA), port, "3"));
+        assertEquals(List.of("ada 1", "bob 2", "ada 3"), List.copyOf(heard));
+    }
+
+    @Test
+    void theLastOfSixtyFourKeysCarriesTheLongestMessage() {
+        final StringBuilder keys = new StringBuilder();
+        for (int i = 1; i < ClientKeys.MAX_KEYS; i++) {
+            keys.append(line("k" + i, ClientKeysTest.key(i), "query"));
+        }
+        final RequestLink port = port(ClientKeys.parse(keys + line("bob", BOB, "query")), ECHO);
+        final byte[] longest = new byte[RequestLink.MAX_MESSAGE];
+        new SplittableRandom(1).nextBytes(longest);
+        assertArrayEquals(longest, client(BOB).ask(port.address(), longest, PATIENCE).join());
+    }
+
+    @Test
+    void anUnknownKeyAndNoKeyReachNoHandler() throws InterruptedException {
+        final RequestLink port = port(ClientKeys.parse(line("ada", ADA, "query")), this::tellGrant);
+        final CompletableFuture<byte[]> unknown = send(client(BOB), port, "unknown");
+        final CompletableFuture<byte[]> keyless =
+            send(keep(RequestLink.openAsClient(HOST, dir, Optional.empty())), port, "keyless");
+        await(() -> port.sealStatus().wrongKey() > 0 && port.sealStatus().unsealed() > 0);
+        ask(client(ADA), port, "known");
+        assertEquals(List.of("ada known"), List.copyOf(heard));
+        assertFalse(unknown.isDone() || keyless.isDone());
+    }
+
+    @Test
+    void aKeyCannotUseTheStreamOfAnother() throws InterruptedException {
+        final RequestLink port = port(ClientKeys.parse(BOTH), this::tellGrant);
+        final LinkRole honest = LinkRole.client(Optional.of(ADA));
+        honest.gates().admit(BOB.stream(), ADA.sealSecret());
+        final RequestLink misled =
+            open(new LinkRole(honest.gates(), BOB.stream(), Optional.empty(), LinkLimits.NONE, honest.handler()));
+        final CompletableFuture<byte[]> answer = send(misled, port, "as bob");
+        await(() -> port.sealStatus().damaged() > 0);
+        ask(client(BOB), port, "himself");
+        assertEquals(List.of("bob himself"), List.copyOf(heard));
+        assertFalse(answer.isDone());
+    }
+
+    @Test
+    void theSameBytesAsClientKeyAndAsClusterKeyOpenDifferentDoors() throws InterruptedException {
+        final Optional<ClusterKey> same = Optional.of(ClusterKey.parse(ADA.text()));
+        final RequestLink inCluster = keep(RequestLink.open(HOST, RequestLink.ANY_PORT, dir, same,
+            (request, reply) -> heard.add("in the cluster")));
+        final RequestLink port = port(ClientKeys.parse(BOTH), this::tellGrant);
+        final CompletableFuture<byte[]> ofClient = send(client(ADA), inCluster, "?");
+        final CompletableFuture<byte[]> ofMember = send(inCluster, port, "?");
+        await(() -> inCluster.sealStatus().wrongKey() > 0 && port.sealStatus().wrongKey() > 0);
+        assertEquals(List.of(), List.copyOf(heard));
+        assertFalse(ofClient.isDone() || ofMember.isDone());
+    }
+
+    @Test
+    void aChangedFileEndsTheSessionsOfARemovedKeyAndNoOthers() throws Exception {
+        final RequestLink port = port(ClientKeys.read(keysFile(BOTH)), this::tellGrant);
+        final RequestLink ada = client(ADA);
+        final RequestLink bob = client(BOB);
+        ask(ada, port, "before");
+        ask(bob, port, "before");
+
+        keysFile(line("bob", BOB, "admin"));
+        await(() -> ask(bob, port, "meanwhile").equals("bob [admin] "));
+        heard.clear();
+        final long wrongKeys = port.sealStatus().wrongKey();
+        final CompletableFuture<byte[]> removed = send(ada, port, "removed");
+        await(() -> port.sealStatus().wrongKey() > wrongKeys);
+        ask(bob, port, "after");
+        assertEquals(List.of("bob after"), List.copyOf(heard));
+        assertFalse(removed.isDone());
+
+        keysFile(line("back", ADA, "feed"));
+        assertEquals("back [feed] ", askUntilAnswered(ada, port));
+    }
+
+    @Test
+    void anAnswerForARemovedKeyIsDropped() throws Exception {
+        final CompletableFuture<RequestHandler.Reply> late = new CompletableFuture<>();
+        final RequestLink port = port(ClientKeys.read(keysFile(BOTH)), (grant, request, reply) -> {
+            if (!late.complete(reply)) {
+                tellGrant(grant, request, reply);
+            }
+        });
+        final RequestLink ada = client(ADA);
+        final RequestLink bob = client(BOB);
+        final CompletableFuture<byte[]> answer = send(ada, port, "?");
+        late.join();
+        keysFile(line("bob", BOB, "admin"));
+        await(() -> ask(bob, port, "meanwhile").equals("bob [admin] "));
+        late.join().send(new byte[1]);
+
+        keysFile(BOTH);
+        assertEquals("ada [query] ", askUntilAnswered(ada, port));
+        assertFalse(answer.isDone());
+    }
+
+    @Test
+    void aPortWithoutKeysServesThisHostOnly() {
+        final RequestLink port =
+            keep(RequestLink.openForClients(HOST, RequestLink.ANY_PORT, dir, Optional.empty(), this::tellGrant));
+        ask(keep(RequestLink.openAsClient(HOST, dir, Optional.empty())), port, "?");
+        assertEquals(List.of("loopback ?"), List.copyOf(heard));
+        assertEquals("the client port at 0.0.0.0 has no keys, so every host that reaches it could do all; give it "
+            + "client keys, or bind 127.0.0.1",
+            assertThrows(IllegalArgumentException.class,
+                () -> RequestLink.openForClients("0.0.0.0", 9100, dir, Optional.empty(), ECHO)).getMessage());
+        assertThrows(IllegalStateException.class, () -> send(port, port, "?"));
+    }
+
+    @Test
+    void aClientBeyondTheCapIsServedOnceAnotherHasLeft() throws Exception {
+        final RequestLink port = limitedPort(new LinkLimits(1, 1 << 16, 1 << 16, 1 << 16), this::tellGrant);
+        final RequestLink first = client(ADA);
+        final RequestLink second = client(BOB);
+        ask(first, port, "first");
+        final CompletableFuture<byte[]> beyond = second.ask(port.address(), new byte[0], Duration.ofSeconds(1));
+        await(() -> ask(first, port, "again") != null && beyond.isDone());
+        assertTrue(beyond.isCompletedExceptionally());
+        first.close();
+        assertEquals("bob [submit] orders-", askUntilAnswered(second, port));
+    }
+
+    @Test
+    void aClientThatHasLeftCostsThePortNoBuffers() throws Exception {
+        final RequestLink port = port(ClientKeys.parse(BOTH), ECHO);
+        final RequestLink client = client(ADA);
+        ask(client, port, "?");
+        assertTrue(logs() > 0);
+        client.close();
+        await(() -> logs() == 0);
+    }
+
+    @Test
+    void answersBeyondTheBoundOfAClientAreDropped() {
+        final List<RequestHandler.Reply> replies = new ArrayList<>();
+        final RequestLink port = limitedPort(new LinkLimits(8, 1_000, 100_000, 1 << 20), (grant, request, reply) -> {
+            replies.add(reply);
+            if (replies.size() == 3) { // all are queued before the first leaves
+                replies.get(0).send(new byte[60_000]);
+                replies.get(1).send(new byte[60_000]);
+                replies.get(2).send(new byte[1]);
+            }
+        });
+        final RequestLink client = client(ADA);
+        final List<CompletableFuture<byte[]>> answers = Stream.of("1", "2", "3").map(text -> send(client, port, text))
+            .toList();
+        assertEquals(1, answers.get(2).join().length);
+        assertEquals(60_000, answers.get(0).join().length);
+        assertFalse(answers.get(1).isDone());
+    }
+
+    @Test
+    void aLongRequestIsDroppedWhileMemoryIsShortAndShortOnesGoOn() {
+        final RequestLink port = limitedPort(new LinkLimits(8, 20_000, 1 << 20, 50_000), ECHO);
+        final RequestLink client = client(ADA);
+        final CompletableFuture<byte[]> tooLong = client.ask(port.address(), new byte[100_000], PATIENCE);
+        assertEquals(40_000, client.ask(port.address(), new byte[40_000], PATIENCE).join().length);
+        assertFalse(tooLong.isDone());
+    }
+
+    private void tellGrant(ClientGrant grant, byte[] request, RequestHandler.Reply reply) {
+        heard.add(grant.name() + " " + new String(request, UTF_8));
+        reply.send((grant.name() + " " + grant.rights() + " " + grant.groupPrefix()).getBytes(UTF_8));
+    }
+
+    private RequestLink port(ClientKeys keys, ClientHandler handler) {
+        return keep(RequestLink.openForClients(HOST, RequestLink.ANY_PORT, dir, Optional.of(keys), handler));
+    }
+
+    private RequestLink limitedPort(LinkLimits limits, ClientHandler handler) {
+        return open(LinkRole.port(Optional.of(ClientKeys.parse(BOTH)), limits, handler));
+    }
+
+    private RequestLink open(LinkRole role) {
+        return keep(RequestLink.open(HOST, RequestLink.ANY_PORT, dir, role, InetAddress::getByName,
+            EmbeddedAeron.Tuning.NONE));
+    }
+
+    private RequestLink client(ClientKey key) {
+        return keep(RequestLink.openAsClient(HOST, dir, Optional.of(key)));
+    }
+
+    private RequestLink keep(RequestLink link) {
+        links.add(link);
+        return link;
+    }
+
+    private Path keysFile(String text) throws IOException {
+        KeyFile.CLIENTS.create(dir.resolve("next"), text);
+        return Files.move(dir.resolve("next"), dir.resolve("keys"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Counts the logs of all open links. */
+    private long logs() {
+        return Stream.of(dir.toFile().listFiles()).flatMap(link -> Stream.of("publications", "images")
+            .flatMap(kind -> Stream.ofNullable(link.toPath().resolve(kind).toFile().list())))
+            .mapToLong(files -> files.length).sum();
+    }
+
+    private static String line(String name, ClientKey key, String rights) {
+        return name + " " + key.text() + " " + rights + "\n";
+    }
+
+    private static CompletableFuture<byte[]> send(RequestLink client, RequestLink port, String text) {
+        return client.ask(port.address(), text.getBytes(UTF_8), PATIENCE);
+    }
+
+    private static String ask(RequestLink client, RequestLink port, String text) {
+        return new String(send(client, port, text).join(), UTF_8);
+    }
+
+    /** A link loses questions while the port refuses it. */
+    private static String askUntilAnswered(RequestLink client, RequestLink port) throws InterruptedException {
+        final CompletableFuture<byte[]> first = new CompletableFuture<>();
+        while (!first.isDone()) {
+            final CompletableFuture<?> unused = send(client, port, "?").thenAccept(first::complete);
+            Thread.sleep(ATTEMPT);
+        }
+        return new String(first.join(), UTF_8);
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(5);
+        }
+    }
+}
