@@ -28,6 +28,7 @@
     <module>engine/cli</module>
     <module>engine/tests</module>
     <module>engine/typed</module>
+    <module>engine/client</module>
     <module>engine/bom</module>
     <module>kv</module>
     <module>mapreduce</module>
@@ -114,6 +115,8 @@
       <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><version>${project.version}</version></dependency>

@@ -31,6 +31,7 @@
       <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>

@@ -236,6 +236,11 @@ public final class RaftAgent<R> {
         return parts.leadership.get();
     }
 
+    /** As {@link RaftNode#config}. Any thread. */
+    public RaftConfig config() {
+        return parts.config;
+    }
+
     /** The node as it is now. */
     public RaftStatus status() {
         return cycle.status();

@@ -155,6 +155,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return awaitOutcome(Submission.ofSession(timeout));
     }
 
+    /** The same without waiting; completes as {@link #submitAsync(byte[], Duration)} does. */
+    public CompletableFuture<SubmitOutcome<Long>> openSessionAsync(Duration timeout) {
+        return runner.promise(agent.openSession(timeout));
+    }
+
     /**
      * Opens a stream whose commands are applied in the order of the calls, each once. It needs level 5: below it, the
      * first timeout ends the stream, and its commands are rejected as {@code NOT_UPGRADED}. Close it after use.
@@ -175,11 +180,14 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Makes one attempt for a stream that runs elsewhere, in a {@link StreamAgent}. The command is applied only if its
      * sequence is the session's first unanswered one, or the command before it is applied. Otherwise the outcome is
-     * {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. It needs level 5, and completes as
-     * {@link #submitAsync(byte[], Duration)} does.
+     * {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. It needs level 5.
+     *
+     * @return completes at once, or on the loop as a {@link Completion} is called: what is chained to it must be short
      */
     public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
-        return runner.promise(agent.submitInOrder(id, command, timeout));
+        final CompletableFuture<SubmitOutcome<R>> outcome = agent.submitInOrder(id, command, timeout);
+        runner.wake();
+        return outcome;
     }
 
     /**
@@ -468,6 +476,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public Leadership leadership() {
         return agent.leadership();
+    }
+
+    /** Returns the settings that this node was started with. */
+    public RaftConfig config() {
+        return agent.config();
     }
 
     /** Returns the group's name and this member's id, such as {@code orders-0}, as threads and log lines show them. */

@@ -91,8 +91,8 @@ public final class Wiring<R> {
     public final Inbox inbox;
     /** Empty where the state machine is told no time. */
     public final Optional<ClusterTime> time;
+    public final RaftConfig config;
 
-    final RaftConfig config;
     final Storage storage;
     final Transport transport;
     final RaftLog log;

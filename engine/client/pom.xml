@@ -1,0 +1,44 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.balsa</groupId>
+    <artifactId>balsa</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>client</artifactId>
+  <description>A client of a Raft group that is no member of it, and the port at which members serve it.</description>
+  <properties>
+    <module.name>io.balsa.client</module.name>
+    <sbe.schema>src/main/sbe/client.xml</sbe.schema>
+    <signatures.packages>-PackageWithoutSubpackages io.balsa.client</signatures.packages>
+    <!-- until .ci/signatures/record has run on a commit that has this module -->
+    <signatures.skip>true</signatures.skip>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.balsa</groupId><artifactId>engine</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- so that a build without tests (-Dmaven.test.skip) builds neither the kit nor a member -->
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

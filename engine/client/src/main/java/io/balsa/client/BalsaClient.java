@@ -1,0 +1,190 @@
+package io.balsa.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.RequestHandler;
+import io.balsa.aeron.RequestLink;
+import io.balsa.client.internal.ClientRunner;
+import io.balsa.client.internal.PortRequest;
+import io.balsa.raft.CommandStream;
+import io.balsa.raft.Feed;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Reading;
+import io.balsa.raft.StreamAgent;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.TransportException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Uses a Raft group through its members' {@link ClientPort}s. It finds a member that answers, prefers the leader, and
+ * goes on over elections and restarts for as long as it is open. Any thread may call it; one for a process is enough.
+ *
+ * <p>The client keeps the first cluster id that it hears, and refuses a group with another one, such as a restored one.
+ */
+@NullMarked
+public final class BalsaClient implements AutoCloseable {
+    private final ClientRunner runner;
+    /** Its threads end when they are idle, so futures complete after {@link #close} too. */
+    private final Executor futures;
+
+    private BalsaClient(ClientRunner runner, String group) {
+        this.runner = runner;
+        futures = new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()), pool -> {
+            final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
+            thread.setName(group + "-client-future");
+            return thread;
+        }, null, true);
+    }
+
+    /**
+     * Describes a client.
+     *
+     * @param addresses {@code host:port} of the members' client ports; some are enough where the members advertise them
+     * @throws IllegalArgumentException when there is none, or one is no address
+     */
+    public static Builder of(List<String> addresses) {
+        return new Builder(addresses);
+    }
+
+    /** Describes a client before it is opened. */
+    public static final class Builder {
+        private final List<Endpoint> addresses;
+        private String group = Storage.DEFAULT_GROUP_NAME;
+
+        private Builder(List<String> addresses) {
+            this.addresses = addresses.stream().map(Endpoint::parse).toList();
+            if (addresses.isEmpty()) {
+                throw new IllegalArgumentException("addresses: name at least one member's client port, as host:port");
+            }
+        }
+
+        /** Names the group as its members do; {@code "balsa"} by default. */
+        public Builder cluster(String name) {
+            if (name.getBytes(UTF_8).length > PortRequest.MAX_NAME) {
+                throw new IllegalArgumentException("cluster: at most " + PortRequest.MAX_NAME + " bytes");
+            }
+            group = name;
+            return this;
+        }
+
+        /**
+         * Opens the client's socket. The first call contacts the members.
+         *
+         * @throws TransportException when this host has no room for the buffers
+         */
+        public BalsaClient open() {
+            final RequestLink link = RequestLink.open(ownHost(), RequestLink.ANY_PORT,
+                AeronConfig.defaultDirectoryBase(), RequestHandler.NONE);
+            try {
+                return new BalsaClient(new ClientRunner(link, addresses, group), group);
+            } catch (RuntimeException | Error e) {
+                link.close();
+                throw e;
+            }
+        }
+
+        /** A client of ports on loopback is answered there; any other on all addresses. */
+        private String ownHost() {
+            final List<String> hosts = addresses.stream().map(Endpoint::host).toList();
+            if (hosts.stream().allMatch(host -> host.equals("localhost") || host.startsWith("127."))) {
+                return "127.0.0.1";
+            }
+            return hosts.stream().allMatch("::1"::equals) ? "::1" : hosts.getFirst().contains(":") ? "::" : "0.0.0.0";
+        }
+    }
+
+    /**
+     * Opens a stream, whose commands are applied in the order of the calls, each once. Close it after use. A command
+     * that a port cannot decode ends the stream, and so does the loss of the right {@code submit}.
+     *
+     * @param timeout how long the group may take to give the stream its session
+     * @throws RaftException when the time runs out, the ports refuse, or the group is below level 5
+     */
+    public <C, R extends @Nullable Object> CommandStream<C, R> stream(Codec<C> commands, Codec<R> replies,
+                                                                      Duration timeout) {
+        Objects.requireNonNull(commands, "commands");
+        Objects.requireNonNull(replies, "replies");
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        final StreamAgent<R> stream = ClientRunner.await(runner.call(agent -> agent.openStream(replies, timeoutNs)));
+        return new CommandStream<>(stream, commands::encode, runner::wake, futures, () -> true);
+    }
+
+    /**
+     * Returns the answer to a query, from a state as new as {@code reading} says. With every reading, that state holds
+     * all that this client has been answered before.
+     *
+     * @return null where the member's function returned null
+     * @throws RaftException when the time runs out, the ports refuse, or the function throws
+     */
+    public <Q, A> @Nullable A query(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
+        return look(query, question, reading, timeout).value();
+    }
+
+    /** As {@link #query}, with the index of the state: the {@link #feed} goes on from there. */
+    public <Q, A> LookOutcome.Seen<@Nullable A> look(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
+        return decode(query, ClientRunner.await(ask(query, question, reading, timeout)));
+    }
+
+    /** As {@link #query}, without waiting; completes on a pooled thread, exceptionally where that throws. */
+    public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
+                                                            Duration timeout) {
+        // Unlike thenApplyAsync, this passes a failure on by the pool as well.
+        return ask(query, question, reading, timeout)
+            .<CompletableFuture<@Nullable A>>handleAsync((seen, thrown) -> thrown == null
+                ? CompletableFuture.<@Nullable A>completedFuture(decode(query, seen).value())
+                : CompletableFuture.<@Nullable A>failedFuture(thrown), futures)
+            .thenCompose(Function.identity());
+    }
+
+    private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> ask(Query<Q, ?> query, Q question,
+                                                                           Reading reading, Duration timeout) {
+        Objects.requireNonNull(reading, "reading");
+        final byte[] bytes = query.questions().encode(Objects.requireNonNull(question, "question")).clone();
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        return runner.call(agent -> agent.query(query.name(), bytes, reading, timeoutNs));
+    }
+
+    private static <A> LookOutcome.Seen<@Nullable A> decode(Query<?, A> query,
+                                                            LookOutcome.Seen<byte @Nullable []> seen) {
+        final byte[] value = seen.value();
+        return new LookOutcome.Seen<>(seen.index(), value == null ? null : query.answers().decode(value));
+    }
+
+    /**
+     * Returns what the group has applied after a position, as {@link io.balsa.raft.RaftNode#feed} does;
+     * {@link Feed#map} decodes the commands. While there is nothing new it waits, and after {@code timeout} the batch
+     * is empty. It is {@link Feed.Gone} only when every member that answers says so.
+     *
+     * @param maxBytes how much of the log one batch covers, up to 1 MiB; a longer command comes alone
+     * @throws RaftException when the ports refuse, or none has answered two seconds after {@code timeout}
+     */
+    public Feed<byte[]> feed(Feed.Position position, int maxBytes, Duration timeout) {
+        Objects.requireNonNull(position, "position");
+        if (maxBytes < 1) {
+            throw new IllegalArgumentException("maxBytes: at least 1, such as 1 << 20, not " + maxBytes);
+        }
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        return ClientRunner.await(runner.call(agent -> agent.feed(position, maxBytes, timeoutNs)));
+    }
+
+    /** Ends the streams, whose unanswered commands are {@code Unknown}, and fails the calls under way. Idempotent. */
+    @Override
+    public void close() {
+        runner.close();
+    }
+}

@@ -1,0 +1,162 @@
+package io.balsa.client;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.RequestLink;
+import io.balsa.client.internal.CommandDesk;
+import io.balsa.client.internal.Dispatcher;
+import io.balsa.client.internal.FeedDesk;
+import io.balsa.client.internal.LocalMember;
+import io.balsa.client.internal.QueryDesk;
+import io.balsa.client.internal.ServedGroup;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.TransportException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@link BalsaClient}s at one member, or at the members of several groups in one process. It has its own UDP
+ * socket, buffers and thread, so clients never reach the sockets of Raft. Any member serves: a follower passes commands
+ * on. Where each member {@linkplain io.balsa.raft.RaftConfig#advertise() advertises} its port as {@code host:port},
+ * answers name the leader's.
+ */
+@NullMarked
+public final class ClientPort implements AutoCloseable {
+    private final RequestLink link;
+
+    private ClientPort(RequestLink link) {
+        this.link = link;
+    }
+
+    /**
+     * Describes a port.
+     *
+     * @param address {@code host:port} to listen on
+     * @throws IllegalArgumentException when it is no address
+     */
+    public static Builder on(String address) {
+        return new Builder(Endpoint.parse(address));
+    }
+
+    /** Describes a port before it starts. */
+    public static final class Builder {
+        private final Endpoint address;
+        private final Map<RaftNode<?>, Offers> nodes = new LinkedHashMap<>();
+
+        /** What a node offers beside the feed. */
+        private static final class Offers {
+            final List<Consumer<QueryDesk>> queries = new ArrayList<>();
+            Consumer<ServedGroup> streams = CommandDesk::decline;
+        }
+
+        private Builder(Endpoint address) {
+            this.address = address;
+        }
+
+        /** Serves a node's group, without streams: its feed, its administration and its queries. */
+        public Builder serve(RaftNode<?> node) {
+            offersOf(node);
+            return this;
+        }
+
+        /**
+         * Serves a node's group with streams. Its state machine must be one of {@link io.balsa.raft.ExactlyOnce}.
+         *
+         * @param commands guards the log: the port decodes each command, and refuses it if that throws or gives null.
+         *                 It must refuse all bytes that make {@code apply} throw, since those stop every member
+         * @param replies  is called on the node's loop, and is never given null
+         */
+        public <R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<?> commands, Codec<R> replies) {
+            Objects.requireNonNull(commands, "commands");
+            Objects.requireNonNull(replies, "replies");
+            offersOf(node).streams = group -> CommandDesk.serve(group, LocalMember.of(node), commands, replies);
+            return this;
+        }
+
+        /**
+         * Serves a node's group, and answers a query there. The function runs between two commands, as in
+         * {@link RaftNode#look}, and must change nothing. What it throws reaches the client as one line.
+         */
+        public <Q, A> Builder answer(RaftNode<?> node, Query<Q, A> query,
+                                     Function<? super Q, ? extends @Nullable A> function) {
+            Objects.requireNonNull(query, "query");
+            Objects.requireNonNull(function, "function");
+            offersOf(node).queries.add(desk -> desk.add(query.name(), query.questions(), query.answers(), function));
+            return this;
+        }
+
+        private Offers offersOf(RaftNode<?> node) {
+            return nodes.computeIfAbsent(Objects.requireNonNull(node, "node"), any -> new Offers());
+        }
+
+        /**
+         * Starts to serve. The nodes stay the caller's to close.
+         *
+         * @throws IllegalArgumentException when the description cannot work
+         * @throws TransportException       when the address is in use, or the buffers find no room
+         */
+        public ClientPort start() {
+            if (nodes.isEmpty()) {
+                throw new IllegalArgumentException("port " + address + " would serve nothing; call serve(node) first");
+            }
+            final List<ServedGroup> groups = new ArrayList<>();
+            nodes.forEach((node, offers) -> groups.add(group(node, offers)));
+            if (groups.stream().map(ServedGroup::name).distinct().count() < groups.size()) {
+                throw new IllegalArgumentException("port " + address + " would serve two groups of one name; name"
+                    + " each with BalsaNode.cluster, or give each member its own port");
+            }
+            final Dispatcher dispatcher = new Dispatcher(groups);
+            requireLoopback();
+            return new ClientPort(RequestLink.open(address.host(), address.port(), AeronConfig.defaultDirectoryBase(),
+                (request, reply) -> dispatcher.onRequest(request, (right, group) -> true, reply::send)));
+        }
+
+        private ServedGroup group(RaftNode<?> node, Offers offers) {
+            final String name = node.name().substring(0, node.name().lastIndexOf('-'));
+            // Members that advertise something else, such as a web address, would send clients astray.
+            final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
+            final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
+                node::leadership, advertisesPort);
+            final QueryDesk queries = new QueryDesk(group, LocalMember.of(node));
+            offers.queries.forEach(query -> query.accept(queries));
+            offers.streams.accept(group);
+            FeedDesk.serve(group, LocalMember.of(node));
+            return group;
+        }
+
+        private void requireLoopback() {
+            try {
+                if (!InetAddress.getByName(address.host()).isLoopbackAddress()) {
+                    throw new IllegalArgumentException("port " + address + " has no keys, so it may listen on loopback"
+                        + " only; give it keys(ClientKeys.read(file))");
+                }
+            } catch (UnknownHostException e) {
+                throw new TransportException("cannot listen on UDP " + address + ": the name is unknown; bind a numeric"
+                    + " address of this host", e);
+            }
+        }
+    }
+
+    /** Returns why the port has stopped by itself, in one line; empty while it serves, and after {@link #close}. */
+    public Optional<String> failure() {
+        return link.failure();
+    }
+
+    /** Stops serving; clients go on at other members. Idempotent. */
+    @Override
+    public void close() {
+        link.close();
+    }
+}

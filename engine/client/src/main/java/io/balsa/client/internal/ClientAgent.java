@@ -1,0 +1,112 @@
+package io.balsa.client.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.raft.Feed;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Reading;
+import io.balsa.raft.StreamAgent;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one client without a thread: its queries, streams and feed. Its owner calls it from one thread at a time, and
+ * calls {@link #doWork} after each other call, each answer and each command of a stream, and at {@link #dueNs}. Its
+ * futures complete within those calls; they fail with a {@link RaftException}.
+ */
+public final class ClientAgent {
+    /** A request for the feed may take this much longer than the caller waits for entries. */
+    private static final long FEED_GRACE_NS = 2_000_000_000;
+
+    private final Timers timers;
+    private final Requester requester;
+    private final List<RemoteStream<?>> streams = new ArrayList<>();
+
+    /** Takes a monotonic clock in nanoseconds that is never negative, and sends nothing yet. */
+    public ClientAgent(List<Endpoint> addresses, String group, Wire wire, LongSupplier clock) {
+        timers = new Timers(clock);
+        requester = new Requester(addresses, group, wire, timers);
+    }
+
+    /** Returns what sends the requests, for further operations. */
+    public Requester requester() {
+        return requester;
+    }
+
+    /** Asks a query. The value is null where the function returned null. */
+    public CompletableFuture<LookOutcome.Seen<byte @Nullable []>> query(String name, byte[] question, Reading reading,
+                                                                        long timeoutNs) {
+        final byte[] body = QueryMessages.query(new QueryMessages.Asked(name, reading, question));
+        return requester.ask(PortOperation.QUERY, body, timeoutNs).thenApply(response ->
+            new LookOutcome.Seen<>(response.result().index(), QueryMessages.readResult(response.orElseThrow())));
+    }
+
+    /** Opens a session, and returns the stream that has it. The stream runs in {@link #doWork} until it has ended. */
+    public <R extends @Nullable Object> CompletableFuture<StreamAgent<R>> openStream(Codec<R> replies, long timeoutNs) {
+        return requester.ask(PortOperation.OPEN_STREAM, new byte[0], timeoutNs).thenApply(response -> {
+            final RemoteStream<R> stream =
+                new RemoteStream<>(requester, replies, StreamMessages.readOpened(response.orElseThrow()));
+            streams.add(stream);
+            return stream.agent();
+        });
+    }
+
+    /** Asks for the entries behind a position, again and again while there are none and time is left. */
+    public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, long timeoutNs) {
+        final CompletableFuture<Feed<byte[]>> feed = new CompletableFuture<>();
+        askFeed(feed, position, maxBytes, Math.clamp(timeoutNs, 0, Long.MAX_VALUE - FEED_GRACE_NS));
+        return feed;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on
+    private void askFeed(CompletableFuture<Feed<byte[]>> feed, Feed.Position position, int maxBytes, long waitNs) {
+        final long startNs = timers.nowNs();
+        final byte[] body = FeedMessages.request(new FeedMessages.Asked(position, maxBytes, waitNs));
+        requester.ask(PortOperation.FEED, body, waitNs + FEED_GRACE_NS).thenAccept(response -> {
+            try {
+                final Feed<byte[]> answer = response.result().status() == Result.Status.GONE
+                    ? new Feed.Gone<>(response.result().why()) : FeedMessages.readBatch(response.orElseThrow());
+                final long leftNs = waitNs - (timers.nowNs() - startNs);
+                if (answer instanceof Feed.Batch<byte[]> batch && batch.next().index() == position.index()
+                    && leftNs > 0 && !feed.isDone()) {
+                    askFeed(feed, position, maxBytes, leftNs);
+                } else {
+                    feed.complete(answer);
+                }
+            } catch (RaftException e) {
+                feed.completeExceptionally(e);
+            }
+        });
+    }
+
+    /** Repeats the requests that are due, and sends the streams' commands. */
+    public void doWork() {
+        timers.runDue();
+        final long nowNs = timers.nowNs();
+        for (int place = streams.size() - 1; place >= 0; place--) {
+            if (streams.get(place).doWork(nowNs)) {
+                streams.remove(place);
+            }
+        }
+    }
+
+    /** Returns when {@link #doWork} is due by itself; {@link Long#MAX_VALUE} for never. */
+    public long dueNs() {
+        long dueNs = timers.dueNs();
+        for (int place = 0; place < streams.size(); place++) {
+            dueNs = Math.min(dueNs, streams.get(place).agent().dueNs());
+        }
+        return dueNs;
+    }
+
+    /** Ends all streams and requests, and those that follow, for this reason. */
+    public void end(String why) {
+        List.copyOf(streams).forEach(stream -> stream.agent().stop(why));
+        requester.end(why);
+    }
+}

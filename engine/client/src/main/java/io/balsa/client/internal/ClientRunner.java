@@ -1,0 +1,174 @@
+package io.balsa.client.internal;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.RequestLink;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Threads;
+import io.balsa.raft.spi.TransportException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link ClientAgent} over a link, for callers on any thread. The agent has no thread to wake: a caller or the
+ * link's thread runs it at once, or leaves its task to the thread that is running it. One thread waits for the timers.
+ */
+public final class ClientRunner implements AutoCloseable {
+    /** A request has been repeated many times by then. */
+    private static final Duration LATEST_ANSWER = Duration.ofSeconds(60);
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final RequestLink link;
+    private final ClientAgent agent;
+    private final Thread timer;
+    private final long startedNs = System.nanoTime();
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    /** The calls of {@link #wake} that are still to be served; the one that raises it from 0 serves them. */
+    private final AtomicInteger wakes = new AtomicInteger();
+    private final AtomicLong timerDueNs = new AtomicLong(NEVER);
+    private volatile boolean closed;
+
+    /** Starts a client, which owns the link from here on. */
+    public ClientRunner(RequestLink link, List<Endpoint> addresses, String group) {
+        this.link = link;
+        agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs);
+        timer = Thread.ofPlatform().daemon().name(group + "-client-timer").start(this::keepTime);
+    }
+
+    /**
+     * Begins a call of the agent.
+     *
+     * @return completes on the thread that runs the agent then, so what is chained to it must be short. Cancelling it
+     *         cancels the agent's future
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the actions pass every result on
+    public <T extends @Nullable Object> CompletableFuture<T> call(Function<ClientAgent, CompletableFuture<T>> call) {
+        final CompletableFuture<T> told = new CompletableFuture<>();
+        execute(() -> {
+            try {
+                final CompletableFuture<T> outcome = call.apply(agent);
+                outcome.whenComplete((value, thrown) -> {
+                    if (thrown == null) {
+                        told.complete(value);
+                    } else {
+                        told.completeExceptionally(thrown instanceof CompletionException ? thrown.getCause() : thrown);
+                    }
+                });
+                told.whenComplete((value, thrown) -> {
+                    if (told.isCancelled()) {
+                        execute(() -> outcome.cancel(false));
+                    }
+                });
+            } catch (RuntimeException | Error e) {
+                told.completeExceptionally(e);
+            }
+        });
+        return told;
+    }
+
+    /** Waits for a future of {@link #call}, which ends by its own timeout. Throws {@link RaftException}. */
+    public static <T extends @Nullable Object> T await(CompletableFuture<T> outcome) {
+        try {
+            return outcome.get();
+        } catch (InterruptedException e) {
+            outcome.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new RaftException("the caller was interrupted before the group answered", e);
+        } catch (ExecutionException e) { // anew, for the caller's stack
+            throw new RaftException(e.getCause() instanceof RaftException refusal
+                ? String.valueOf(refusal.getMessage()) : String.valueOf(e.getCause()), e.getCause());
+        }
+    }
+
+    /** Has the agent do its work, as after a new command of a stream. */
+    public void wake() {
+        if (wakes.getAndIncrement() == 0) {
+            for (int seen = 1; seen != 0; seen = wakes.addAndGet(-seen)) {
+                runAgent();
+            }
+        }
+    }
+
+    private void execute(Runnable task) {
+        tasks.add(task);
+        wake();
+    }
+
+    private void runAgent() {
+        try {
+            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                task.run();
+            }
+            agent.doWork();
+        } catch (RuntimeException | Error e) { // the agent's state is in doubt, and its callers must not wait
+            wakes.incrementAndGet();
+            tasks.add(() -> agent.end("the client has stopped: " + e + "; open another"));
+        }
+        final long dueNs = agent.dueNs();
+        if (dueNs < timerDueNs.get()) {
+            timerDueNs.set(dueNs);
+            LockSupport.unpark(timer);
+        }
+    }
+
+    private void keepTime() {
+        while (!closed) {
+            final long dueNs = timerDueNs.get();
+            final long leftNs = dueNs - nowNs();
+            if (leftNs > 0) {
+                LockSupport.parkNanos(this, leftNs);
+                Thread.interrupted(); // with the mark no wait would last
+            } else if (timerDueNs.compareAndSet(dueNs, NEVER)) {
+                wake();
+            }
+        }
+    }
+
+    private long nowNs() {
+        return System.nanoTime() - startedNs;
+    }
+
+    /** Ends the agent's streams and requests, and closes the link. */
+    @Override
+    public void close() {
+        execute(() -> agent.end("the client is closed"));
+        closed = true;
+        LockSupport.unpark(timer);
+        link.close();
+        if (Thread.currentThread() != timer) {
+            Threads.join(timer);
+        }
+    }
+
+    private final class LinkWire implements Wire {
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // silence is the requester's to handle
+        public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+            final CompletableFuture<byte[]> question = link.ask(port, request, LATEST_ANSWER);
+            question.whenComplete((answer, thrown) -> {
+                if (thrown == null) {
+                    execute(() -> onAnswer.accept(answer));
+                } else if (thrown instanceof TransportException) {
+                    execute(() -> agent.end(thrown.getMessage() + "; open another client"));
+                }
+            });
+            return () -> question.cancel(false);
+        }
+
+        @Override
+        public boolean isTransferring() {
+            return link.isTransferring();
+        }
+    }
+}

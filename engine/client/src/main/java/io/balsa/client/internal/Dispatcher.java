@@ -1,0 +1,83 @@
+package io.balsa.client.internal;
+
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Checks each request of a port, and passes it to the handler of its group and operation. Any bytes get an answer,
+ * and none make it throw. It has no thread and keeps nothing between requests.
+ */
+public final class Dispatcher {
+    private final Map<String, ServedGroup> groups;
+
+    /** Serves groups whose names differ. */
+    public Dispatcher(Collection<ServedGroup> served) {
+        groups = served.stream().collect(Collectors.toUnmodifiableMap(ServedGroup::name, Function.identity()));
+    }
+
+    /**
+     * Answers one request.
+     *
+     * @param allows whether the client's key has a right on a group
+     * @param reply  called once, now or on the thread that completes the operation
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action answers both kinds of result
+    public void onRequest(byte[] bytes, BiPredicate<Right, String> allows, Consumer<byte[]> reply) {
+        final PortRequest request;
+        try {
+            request = PortRequest.decode(bytes);
+        } catch (MalformedException e) {
+            reply.accept(PortAnswer.anonymous(refusal(e)).encode());
+            return;
+        }
+        final ServedGroup group = groups.get(request.group());
+        final ServedGroup.Offer offer = group == null ? null : group.offer(request.operation());
+        if (group == null) {
+            reply.accept(PortAnswer.anonymous(Result.notHere("the port serves no group " + request.group()
+                + "; give the client the name that the members have in BalsaNode.cluster")).encode());
+        } else if (offer == null) {
+            reply.accept(PortAnswer.anonymous(Result.notHere("the port does not offer operation " + request.operation()
+                + " for group " + group.name() + "; run the client's version on the members")).encode());
+        } else if (!allows.test(offer.operation().right(), group.name())) {
+            reply.accept(PortAnswer.anonymous(Result.refused("this client's key lacks the right "
+                + offer.operation().right().name().toLowerCase(Locale.ROOT) + " on group " + group.name()
+                + "; add it in the members' file of client keys")).encode());
+        } else {
+            begin(group, offer.handler(), request).whenComplete((result, thrown) ->
+                reply.accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode()));
+        }
+    }
+
+    private static CompletableFuture<Result> begin(ServedGroup group, ServedGroup.Handler handler,
+                                                   PortRequest request) {
+        final long pinned = request.clusterId().orElse(group.clusterId());
+        if (pinned != group.clusterId()) {
+            return CompletableFuture.completedFuture(Result.ofOtherCluster(group.name(), group.clusterId(), pinned));
+        }
+        try {
+            return handler.handle(request);
+        } catch (RuntimeException | Error e) { // a codec may overflow the stack, or allocate what the bytes announce
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static Result fitting(Result result) {
+        return result.body().length <= Result.MAX_BODY ? result : Result.refused("the answer has "
+            + result.body().length + " bytes, and at most " + Result.MAX_BODY + " reach a client; ask for less");
+    }
+
+    private static Result refusal(Throwable thrown) {
+        final Throwable cause =
+            thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        return Result.refused(cause instanceof RaftException ? String.valueOf(cause.getMessage()) : cause.toString());
+    }
+}

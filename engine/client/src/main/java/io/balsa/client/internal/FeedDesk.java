@@ -1,0 +1,48 @@
+package io.balsa.client.internal;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+import io.balsa.raft.Feed;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
+
+/** Answers clients' requests for the feed at a member. */
+public final class FeedDesk {
+    /** A batch covers this much of the log at most, or one longer command. Either fits one message. */
+    private static final int MOST_BYTES = 1 << 20;
+
+    private final LocalMember<?> member;
+
+    private FeedDesk(LocalMember<?> member) {
+        this.member = member;
+    }
+
+    /** Offers the feed for the group. */
+    public static void serve(ServedGroup group, LocalMember<?> member) {
+        group.on(PortOperation.FEED, new FeedDesk(member)::handle);
+    }
+
+    private CompletableFuture<Result> handle(PortRequest request) {
+        final FeedMessages.Asked asked = FeedMessages.readRequest(request.body());
+        // The client takes a member for lost after an election timeout of silence.
+        final long waitNs = Math.min(asked.waitNs(), member.config().electionTimeout().toNanos() / 2);
+        return member.feed(asked.position(), Math.min(asked.maxBytes(), MOST_BYTES), Duration.ofNanos(waitNs))
+            .handle(this::result);
+    }
+
+    private Result result(@Nullable Feed<byte[]> feed, @Nullable Throwable thrown) {
+        return switch (feed) {
+            case null -> Result.elsewhere(
+                (thrown instanceof CompletionException ? thrown.getCause() : thrown) instanceof RaftException refusal
+                    ? String.valueOf(refusal.getMessage()) : String.valueOf(thrown));
+            case Feed.Gone<byte[]> gone -> Result.gone(gone.reason());
+            case Feed.Batch<byte[]> batch when batch.entries().isEmpty() && !member.leadership().hasLeader() ->
+                Result.elsewhere("it knows no leader"); // it may be cut off, while the others apply more
+            // An empty batch may repeat a position that no member has reached.
+            case Feed.Batch<byte[]> batch ->
+                Result.done(batch.entries().isEmpty() ? 0 : batch.next().index(), FeedMessages.batch(batch));
+        };
+    }
+}

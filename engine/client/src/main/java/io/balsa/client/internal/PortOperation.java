@@ -1,0 +1,12 @@
+package io.balsa.client.internal;
+
+/**
+ * Names one thing that a client can ask of a port, and the right that it needs. Numbers are part of the messages: 1 to
+ * 15 are those of streams, queries and the feed, and administration begins at 16.
+ */
+public record PortOperation(int number, Right right) {
+    static final PortOperation QUERY = new PortOperation(1, Right.QUERY);
+    static final PortOperation OPEN_STREAM = new PortOperation(2, Right.SUBMIT);
+    static final PortOperation SUBMIT = new PortOperation(3, Right.SUBMIT);
+    static final PortOperation FEED = new PortOperation(4, Right.FEED);
+}

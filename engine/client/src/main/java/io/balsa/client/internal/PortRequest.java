@@ -1,0 +1,47 @@
+package io.balsa.client.internal;
+
+import static io.balsa.client.internal.MessageReader.DATA_HEADER;
+import static io.balsa.client.internal.MessageReader.FIELDS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.OptionalLong;
+
+import io.balsa.client.wire.MessageHeaderDecoder;
+import io.balsa.client.wire.MessageHeaderEncoder;
+import io.balsa.client.wire.RequestDecoder;
+import io.balsa.client.wire.RequestEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Asks a port to carry out one operation.
+ *
+ * @param operation a {@link PortOperation#number}
+ * @param clusterId the first id that the client heard; empty before that
+ * @param seenIndex the highest index in an answer to this client
+ */
+public record PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body) {
+    /** The longest name of a group or a query, in bytes. */
+    public static final int MAX_NAME = 1024;
+
+    /** Returns the message. */
+    public byte[] encode() {
+        final byte[] name = group.getBytes(UTF_8);
+        final byte[] bytes =
+            new byte[FIELDS + RequestEncoder.BLOCK_LENGTH + 2 * DATA_HEADER + name.length + body.length];
+        new RequestEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
+            .clusterId(clusterId.orElse(0)).seenIndex(seenIndex).operation(operation)
+            .pinned((short) (clusterId.isPresent() ? 1 : 0))
+            .putGroup(name, 0, name.length).putBody(body, 0, body.length);
+        return bytes;
+    }
+
+    /** Reads a message, or throws {@link MalformedException}. */
+    public static PortRequest decode(byte[] bytes) {
+        final MessageReader in = new MessageReader(bytes, RequestDecoder.TEMPLATE_ID, RequestDecoder.BLOCK_LENGTH);
+        final RequestDecoder fields =
+            new RequestDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
+        return new PortRequest(fields.operation(), in.text(MAX_NAME),
+            fields.pinned() == 0 ? OptionalLong.empty() : OptionalLong.of(fields.clusterId()), fields.seenIndex(),
+            in.data());
+    }
+}

@@ -1,0 +1,74 @@
+package io.balsa.client.internal;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
+
+/** Answers clients' queries at a member. Each request runs its function anew. */
+public final class QueryDesk {
+    private final LocalMember<?> member;
+    /** By name: decodes a question, and returns what runs between two commands. */
+    private final Map<String, Function<byte[], Supplier<Result>>> queries = new HashMap<>();
+
+    /** Offers queries for the group. */
+    public QueryDesk(ServedGroup group, LocalMember<?> member) {
+        this.member = member;
+        group.on(PortOperation.QUERY, this::handle);
+    }
+
+    /** Adds a query, before the port starts. */
+    public <Q, A> void add(String name, Codec<Q> questions, Codec<A> answers,
+                           Function<? super Q, ? extends @Nullable A> function) {
+        if (queries.containsKey(name)) {
+            throw new IllegalArgumentException("query " + name + " has an answer already; give each query its own name");
+        }
+        queries.put(name, bytes -> {
+            final Q question = decode(name, questions, bytes);
+            return () -> {
+                try { // encoded here, since later commands may change what the function returns
+                    final A answer = function.apply(question);
+                    return Result.done(0, QueryMessages.result(answer == null ? null : answers.encode(answer)));
+                } catch (RuntimeException | StackOverflowError e) {
+                    return Result.refused("query " + name + " threw " + e);
+                }
+            };
+        });
+    }
+
+    private static <Q> Q decode(String name, Codec<Q> questions, byte[] bytes) {
+        try {
+            return questions.decode(bytes);
+        } catch (RuntimeException e) {
+            throw new RaftException("the question of query " + name + " cannot be read: " + e
+                + "; give client and port the same Query", e);
+        }
+    }
+
+    private CompletableFuture<Result> handle(PortRequest request) {
+        final QueryMessages.Asked asked = QueryMessages.readQuery(request.body());
+        final Function<byte[], Supplier<Result>> query = queries.get(asked.name());
+        if (query == null) {
+            return CompletableFuture.completedFuture(
+                Result.notHere("the port answers no query " + asked.name() + "; add it with ClientPort's answer"));
+        }
+        return member.look(query.apply(asked.question()), asked.reading())
+            .thenApply(outcome -> result(outcome, request.seenIndex()));
+    }
+
+    private static Result result(LookOutcome<Result> outcome, long seenIndex) {
+        return switch (outcome) {
+            case LookOutcome.Seen<Result> seen when seen.index() < seenIndex ->
+                Result.elsewhere("it has applied entry " + seen.index() + ", and the client has seen " + seenIndex);
+            case LookOutcome.Seen<Result> seen -> new Result(seen.value().status(), seen.index(), seen.value().body());
+            case LookOutcome.NotReadable<Result> no -> Result.elsewhere("it cannot read now: " + no.reason());
+            case LookOutcome.TimedOut<Result> late -> Result.elsewhere("its time ran out");
+        };
+    }
+}

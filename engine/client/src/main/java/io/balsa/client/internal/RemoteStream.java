@@ -1,0 +1,145 @@
+package io.balsa.client.internal;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+import io.balsa.client.internal.StreamMessages.Reply;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.StreamAgent;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the attempts of one {@link StreamAgent} to the ports. A command leaves at once while few batches are under
+ * way; otherwise it waits for the next answer, and leaves together with all that came meanwhile.
+ */
+final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Route<R> {
+    private static final int MOST_BATCHES = 4;
+    /** A batch is closed at this length, so that one command of any allowed length still fits behind the others. */
+    private static final int BATCH_BYTES = 128 << 10;
+    /** For the request that a closing stream sends last, which is only an offer. */
+    private static final long LAST_REQUEST_NS = 1_000_000_000;
+
+    private final Requester requester;
+    private final Codec<R> replies;
+    private final long session;
+    private final StreamAgent<R> agent;
+    private final Queue<Attempt<R>> unsent = new ArrayDeque<>();
+    private final List<Sent<R>> underWay = new ArrayList<>(MOST_BATCHES);
+
+    private record Attempt<R extends @Nullable Object>(CommandId id, byte[] command,
+                                                       CompletableFuture<SubmitOutcome<R>> outcome) {
+    }
+
+    private record Sent<R extends @Nullable Object>(List<Attempt<R>> attempts, CompletableFuture<Response> response) {
+    }
+
+    RemoteStream(Requester requester, Codec<R> replies, StreamMessages.Opened opened) {
+        this.requester = requester;
+        this.replies = replies;
+        session = opened.session();
+        agent = new StreamAgent<>(this, StreamAgent.WINDOW, opened.maxCommandBytes());
+    }
+
+    StreamAgent<R> agent() {
+        return agent;
+    }
+
+    @Override
+    public CompletableFuture<SubmitOutcome<Long>> openSession() {
+        return CompletableFuture.completedFuture(new SubmitOutcome.Applied<>(0, session));
+    }
+
+    @Override
+    public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
+        final Attempt<R> attempt = new Attempt<>(id, command, new CompletableFuture<>());
+        unsent.add(attempt);
+        return attempt.outcome;
+    }
+
+    /** Runs the agent, and sends what it has handed over. Returns whether the stream has ended. */
+    boolean doWork(long nowNs) {
+        while (agent.doWork(nowNs) > 0) {
+            // a session that has just been taken lets commands go
+        }
+        underWay.removeIf(this::isOver);
+        while (underWay.size() < MOST_BATCHES && !unsent.isEmpty()) {
+            sendBatch();
+        }
+        return agent.hasEnded();
+    }
+
+    /** The agent gives up all attempts under way together, so the last of a batch stands for all. */
+    private boolean isOver(Sent<R> batch) {
+        final boolean isOver = batch.attempts.getLast().outcome.isDone();
+        if (isOver) {
+            batch.response.cancel(false);
+        }
+        return isOver;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action answers the attempts
+    private void sendBatch() {
+        final List<Attempt<R>> attempts = new ArrayList<>();
+        final List<byte[]> commands = new ArrayList<>();
+        for (int bytes = 0; bytes < BATCH_BYTES && !unsent.isEmpty();) {
+            final Attempt<R> attempt = unsent.element();
+            if (!attempt.outcome.isDone()) {
+                if (!attempts.isEmpty() && attempt.id.sequence() != attempts.getLast().id.sequence() + 1) {
+                    break;
+                }
+                attempts.add(attempt);
+                commands.add(attempt.command);
+                bytes += attempt.command.length;
+            }
+            unsent.remove();
+        }
+        if (!attempts.isEmpty()) {
+            final byte[] body = StreamMessages.batch(new StreamMessages.Batch(attempts.getFirst().id, commands));
+            final CompletableFuture<Response> response =
+                requester.ask(PortOperation.SUBMIT, body, agent.hasEnded() ? LAST_REQUEST_NS : Long.MAX_VALUE);
+            underWay.add(new Sent<>(attempts, response));
+            response.thenAccept(answer -> onResponse(attempts, answer));
+        }
+    }
+
+    private void onResponse(List<Attempt<R>> attempts, Response response) {
+        if (attempts.getLast().outcome.isDone()) {
+            return;
+        }
+        final StreamMessages.Replies answered;
+        try {
+            answered = StreamMessages.readReplies(response.orElseThrow());
+            MessageReader.require(answered.applied().size() <= attempts.size(), "number of replies");
+        } catch (RaftException refusal) { // another member may have taken a copy, so the commands are not rejected
+            agent.stop(String.valueOf(refusal.getMessage()));
+            return;
+        }
+        final int count = answered.applied().size();
+        for (int i = 0; i < count; i++) {
+            attempts.get(i).outcome.complete(outcome(answered.applied().get(i)));
+        }
+        if (count < attempts.size()) { // the agent gives up the later attempts by itself
+            attempts.get(count).outcome.complete(new SubmitOutcome.Unknown<>(
+                answered.expired() ? SubmitOutcome.Cause.SESSION_EXPIRED : SubmitOutcome.Cause.TIMEOUT));
+        }
+    }
+
+    @SuppressWarnings("NullAway") // a machine that returns null has a nullable R
+    private SubmitOutcome<R> outcome(Reply reply) {
+        try {
+            return switch (reply.kind()) {
+                case VALUE -> new SubmitOutcome.Applied<>(reply.index(), replies.decode(reply.value()));
+                case NULL -> new SubmitOutcome.Applied<>(reply.index(), null);
+                case LOST -> new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
+            };
+        } catch (RuntimeException | StackOverflowError unreadable) { // as of a newer member; the command is applied
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.balsa.client.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.aeron.RequestLink;
+
+/**
+ * Says what became of an operation at one member.
+ *
+ * @param index an applied index that the result shows, or 0; later queries of the client see at least that
+ * @param body  the operation's reply if it is done, else one line that says why it is not
+ */
+public record Result(Status status, long index, byte[] body) {
+    /** The longest body of a request or a result. The rest of a message is left to its envelope. */
+    public static final int MAX_BODY = RequestLink.MAX_MESSAGE - 4096;
+
+    private static final int MAX_LINE = 1000;
+
+    /** Tells the client how to go on. The order is part of the messages. */
+    public enum Status {
+        /** The body is the reply. */
+        DONE,
+        /** Another member, or this one later, may do it. The client goes on until its time is over. */
+        ELSEWHERE,
+        /** This member never will. The client asks the others, and gives up once all have said so. */
+        NOT_HERE,
+        /** The request is wrong or forbidden. The client gives up. */
+        REFUSED,
+        /** As {@link #NOT_HERE}, for a position of the feed that the member's log does not reach. */
+        GONE
+    }
+
+    /** Returns a reply. */
+    public static Result done(long index, byte[] body) {
+        return new Result(Status.DONE, index, body);
+    }
+
+    /** See {@link Status#ELSEWHERE}. */
+    public static Result elsewhere(String why) {
+        return because(Status.ELSEWHERE, why);
+    }
+
+    /** See {@link Status#NOT_HERE}. */
+    public static Result notHere(String why) {
+        return because(Status.NOT_HERE, why);
+    }
+
+    /** See {@link Status#REFUSED}. */
+    public static Result refused(String why) {
+        return because(Status.REFUSED, why);
+    }
+
+    static Result gone(String why) {
+        return because(Status.GONE, why);
+    }
+
+    /** Returns the refusal of a member whose group has the client's name for it, and another id than the pinned one. */
+    static Result ofOtherCluster(String group, long found, long pinned) {
+        return notHere("group " + group + " has cluster id " + found + ", and this client began with " + pinned
+            + ": it was restored or founded again; read its state, and open a new client");
+    }
+
+    /** Returns why the operation is not done. */
+    public String why() {
+        return new String(body, UTF_8);
+    }
+
+    private static Result because(Status status, String why) {
+        final char[] line = why.substring(0, Math.min(why.length(), MAX_LINE)).toCharArray();
+        for (int i = 0; i < line.length; i++) { // it may quote a client's bytes
+            line[i] = Character.isISOControl(line[i]) ? ' ' : line[i];
+        }
+        return new Result(status, 0, new String(line).getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,86 @@
+package io.balsa.client.internal;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.balsa.raft.Leadership;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the operations that a port offers for one group. They are added before the port starts. */
+public final class ServedGroup {
+    private final String name;
+    private final long clusterId;
+    private final Duration electionTimeout;
+    private final Supplier<Leadership> leadership;
+    private final boolean advertisesPort;
+    private final Map<Integer, Offer> offers = new HashMap<>();
+
+    /** Carries out one operation. */
+    @FunctionalInterface
+    public interface Handler {
+        /**
+         * Begins the operation, on the port's thread, so it must not block. The same request may come again, also at
+         * other members. What is thrown, or fails the future, refuses the request with its message.
+         *
+         * @return completes on any thread
+         */
+        CompletableFuture<Result> handle(PortRequest request);
+    }
+
+    record Offer(PortOperation operation, Handler handler) {
+    }
+
+    /**
+     * Describes the group.
+     *
+     * @param advertisesPort whether members advertise their client ports, so that answers can name the leader's
+     */
+    public ServedGroup(String name, long clusterId, Duration electionTimeout, Supplier<Leadership> leadership,
+                       boolean advertisesPort) {
+        this.name = name;
+        this.clusterId = clusterId;
+        this.electionTimeout = electionTimeout;
+        this.leadership = leadership;
+        this.advertisesPort = advertisesPort;
+    }
+
+    /** Adds an operation whose number is new. */
+    public ServedGroup on(PortOperation operation, Handler handler) {
+        if (offers.putIfAbsent(operation.number(), new Offer(operation, handler)) != null) {
+            throw new IllegalArgumentException("operation " + operation.number() + " has a handler already");
+        }
+        return this;
+    }
+
+    /** Returns the name by which clients ask for the group. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the id that clients pin. */
+    public long clusterId() {
+        return clusterId;
+    }
+
+    /** Returns how long a client waits for this member before it asks another as well. */
+    public Duration electionTimeout() {
+        return electionTimeout;
+    }
+
+    @Nullable
+    Offer offer(int operation) {
+        return offers.get(operation);
+    }
+
+    PortAnswer answer(Result result) {
+        final Leadership now = leadership.get();
+        final PortAnswer.Role role =
+            now.leads() ? PortAnswer.Role.LEADS
+                : now.hasLeader() ? PortAnswer.Role.FOLLOWS : PortAnswer.Role.LEADERLESS;
+        return new PortAnswer(result, clusterId, (int) electionTimeout.toMillis(), role,
+            advertisesPort && role == PortAnswer.Role.FOLLOWS ? now.address() : "");
+    }
+}

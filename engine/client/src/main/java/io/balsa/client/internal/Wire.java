@@ -1,0 +1,19 @@
+package io.balsa.client.internal;
+
+import java.util.function.Consumer;
+
+import io.balsa.aeron.Endpoint;
+
+/** Carries a client's requests to ports. A request or its answer may be lost, late or repeated. */
+public interface Wire {
+    /**
+     * Sends a request.
+     *
+     * @param onAnswer called later, in turn with all other calls of the client's core
+     * @return gives up the wait for the answer
+     */
+    Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer);
+
+    /** Returns whether a long message is on its way, so that an answer may be late for that reason alone. */
+    boolean isTransferring();
+}

@@ -1,0 +1,88 @@
+<?xml version="1.0" encoding="UTF-8" standalone="yes"?>
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.balsa.client.wire" id="704" version="1"
+                   semanticVersion="0.1" description="What a client and a member's port say to each other"
+                   byteOrder="littleEndian">
+  <types>
+    <composite name="messageHeader">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="templateId" primitiveType="uint16"/>
+      <type name="schemaId" primitiveType="uint16"/>
+      <type name="version" primitiveType="uint16"/>
+    </composite>
+    <composite name="groupSizeEncoding">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="numInGroup" primitiveType="uint32" maxValue="4194304"/>
+    </composite>
+    <composite name="varDataEncoding">
+      <type name="length" primitiveType="uint32" maxValue="2147483647"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
+  </types>
+
+  <!-- Every request and every answer is one of these two. Texts are UTF-8; a flag is 0 or 1. -->
+  <sbe:message name="Request" id="1">
+    <field name="clusterId" id="1" type="int64" description="The first id that the client heard, if pinned"/>
+    <field name="seenIndex" id="2" type="int64" description="The highest index in an answer to this client"/>
+    <field name="operation" id="3" type="uint16"/>
+    <field name="pinned" id="4" type="uint8"/>
+    <data name="group" id="5" type="varDataEncoding"/>
+    <data name="body" id="6" type="varDataEncoding"/>
+  </sbe:message>
+  <sbe:message name="Answer" id="2">
+    <field name="clusterId" id="1" type="int64"/>
+    <field name="index" id="2" type="int64" description="An applied index that the answer shows, or 0"/>
+    <field name="electionTimeoutMs" id="3" type="int32" description="0 where the port speaks for no group"/>
+    <field name="status" id="4" type="uint8" description="0 done, 1 elsewhere, 2 not here, 3 refused, 4 gone"/>
+    <field name="role" id="5" type="uint8" description="0 knows no leader, 1 follows, 2 leads"/>
+    <data name="leader" id="6" type="varDataEncoding" description="The leader's port as host:port, or empty"/>
+    <data name="body" id="7" type="varDataEncoding" description="The result if done, else one line that says why"/>
+  </sbe:message>
+
+  <!-- Bodies. Templates 10 to 29 are those of streams, queries and the feed; administration begins at 30. -->
+  <sbe:message name="Query" id="10">
+    <field name="maxAgeNs" id="1" type="int64" description="Reading.maxAgeNs"/>
+    <data name="name" id="2" type="varDataEncoding"/>
+    <data name="question" id="3" type="varDataEncoding"/>
+  </sbe:message>
+  <sbe:message name="QueryResult" id="11">
+    <field name="present" id="1" type="uint8" description="0 for null"/>
+    <data name="value" id="2" type="varDataEncoding"/>
+  </sbe:message>
+  <sbe:message name="Session" id="12" description="The result of opening a stream; that request has no body">
+    <field name="session" id="1" type="int64"/>
+    <field name="maxCommandBytes" id="2" type="int32"/>
+  </sbe:message>
+  <sbe:message name="Commands" id="13" description="Commands of one stream, with consecutive sequences">
+    <field name="session" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64" description="That of the first command"/>
+    <field name="firstUnanswered" id="3" type="int64"/>
+    <group name="entries" id="4" dimensionType="groupSizeEncoding">
+      <data name="command" id="5" type="varDataEncoding"/>
+    </group>
+  </sbe:message>
+  <sbe:message name="Replies" id="14" description="For the first commands of a request, as far as they are applied">
+    <field name="expired" id="1" type="uint8" description="Whether the next command found no session"/>
+    <group name="entries" id="2" dimensionType="groupSizeEncoding">
+      <field name="index" id="3" type="int64"/>
+      <field name="kind" id="4" type="uint8" description="0 a value, 1 null, 2 lost"/>
+      <data name="value" id="5" type="varDataEncoding"/>
+    </group>
+  </sbe:message>
+  <sbe:message name="FeedRequest" id="15">
+    <field name="clusterId" id="1" type="int64"/>
+    <field name="index" id="2" type="int64"/>
+    <field name="term" id="3" type="int64"/>
+    <field name="waitNs" id="4" type="int64"/>
+    <field name="maxBytes" id="5" type="int32"/>
+  </sbe:message>
+  <sbe:message name="FeedBatch" id="16">
+    <field name="clusterId" id="1" type="int64"/>
+    <field name="index" id="2" type="int64"/>
+    <field name="term" id="3" type="int64"/>
+    <group name="entries" id="4" dimensionType="groupSizeEncoding">
+      <field name="index" id="5" type="int64"/>
+      <field name="time" id="6" type="uint8" description="Whether the content is millis, elapsedMs and latestMs"/>
+      <data name="content" id="7" type="varDataEncoding"/>
+    </group>
+  </sbe:message>
+</sbe:messageSchema>
