@@ -193,6 +193,16 @@ public final class RaftAgent<R> {
         return parts.changes.ask(change, Objects.requireNonNull(fence, "fence"));
     }
 
+    /** As {@link RaftNode#setLeaseAsync}. Any thread. */
+    public CompletableFuture<ChangeOutcome> setLease(Duration length, ChangeFence fence) {
+        return parts.changes.ask(ChangeFields.ofLease(length), Objects.requireNonNull(fence, "fence"));
+    }
+
+    /** As {@link RaftNode#setPrioritiesAsync}. Any thread. */
+    public CompletableFuture<ChangeOutcome> setPriorities(Map<Integer, Integer> priorities, ChangeFence fence) {
+        return parts.changes.ask(ChangeFields.ofPriorities(priorities), Objects.requireNonNull(fence, "fence"));
+    }
+
     /** As {@link RaftNode#changeFence}. */
     public Optional<ChangeFence> changeFence() {
         return parts.changes.fence(status());

@@ -381,6 +381,16 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return runner.promise(agent.change(change, fence));
     }
 
+    /** As {@link #setLease}, for a remote sender; see {@link #changeAsync(Change, ChangeFence)}. */
+    public CompletableFuture<ChangeOutcome> setLeaseAsync(Duration length, ChangeFence fence) {
+        return runner.promise(agent.setLease(length, fence));
+    }
+
+    /** As {@link #setPriorities}, for a remote sender; see {@link #changeAsync(Change, ChangeFence)}. */
+    public CompletableFuture<ChangeOutcome> setPrioritiesAsync(Map<Integer, Integer> priorities, ChangeFence fence) {
+        return runner.promise(agent.setPriorities(priorities, fence));
+    }
+
     /** Returns the fence for the next change, if this node leads. Waits for the loop as {@link #status} does. */
     public Optional<ChangeFence> changeFence() {
         return runner.parts().changes.fence(status());

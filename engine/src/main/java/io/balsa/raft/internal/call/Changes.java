@@ -106,7 +106,8 @@ public final class Changes {
         return ask(change, null);
     }
 
-    private CompletableFuture<ChangeOutcome> ask(ChangeFields change, ChangeFence fence) {
+    /** As {@link #ask(Change, ChangeFence)}, also for a lease or priorities. */
+    public CompletableFuture<ChangeOutcome> ask(ChangeFields change, ChangeFence fence) {
         Objects.requireNonNull(change.address(), "address"); // here, or it would stop the loop
         final Asked one = new Asked(change, ANY_TURN);
         one.fence = fence;
