@@ -8,7 +8,7 @@ import io.balsa.raft.internal.session.Streams;
 import io.balsa.raft.internal.session.Submissions;
 
 /** Begins an orderly stop: refuses new commands and changes, and tells when all earlier ones have their outcomes. */
-final class Drain {
+public final class Drain {
     private final Proposals<?> proposals;
     /** Both null where the state machine has no sessions. */
     private final Submissions submissions;
@@ -25,7 +25,7 @@ final class Drain {
     }
 
     /** Returns a future of the caller's own, which also completes when the node ends. Any thread. */
-    CompletableFuture<Boolean> begin() {
+    public CompletableFuture<Boolean> begin() {
         proposals.refuseCommands();
         changes.refuseMore();
         if (submissions != null) {

@@ -89,6 +89,7 @@ public final class Wiring<R> {
     public final PublishedLeadership leadership;
     public final Attendance attendance;
     public final Inbox inbox;
+    public final Drain drain;
     /** Empty where the state machine is told no time. */
     public final Optional<ClusterTime> time;
     public final RaftConfig config;
@@ -116,7 +117,6 @@ public final class Wiring<R> {
     final Submissions submissions;
     final Streams streams;
     final ForwardedEntries forwarded;
-    final Drain drain;
     final PeerChanges peerChanges;
     final Baton baton = new Baton();
     final NodeEvents events = new NodeEvents();

@@ -110,6 +110,20 @@ final class AgentGroup {
         elapsedNs += pauseNs;
     }
 
+    /** The others run on, and this node does not; its clock stands still as well, or goes on. */
+    void suspends(int id, boolean clockStands, BooleanSupplier until) {
+        final long beforeNs = nowNs[id - 1];
+        stopped[id - 1] = true;
+        runsUntil(until, "the end of the suspension");
+        stopped[id - 1] = false;
+        nowNs[id - 1] = clockStands ? beforeNs : nowNs[id - 1];
+    }
+
+    /** The clock of this node. */
+    long nowNs(int id) {
+        return nowNs[id - 1];
+    }
+
     HeldTasks offLoop(int id) {
         return offLoop.get(id - 1);
     }
