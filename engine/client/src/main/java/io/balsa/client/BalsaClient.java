@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -13,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.internal.ClientRunner;
 import io.balsa.client.internal.PortRequest;
@@ -65,6 +66,7 @@ public final class BalsaClient implements AutoCloseable {
     public static final class Builder {
         private final List<Endpoint> addresses;
         private String group = Storage.DEFAULT_GROUP_NAME;
+        private Optional<ClientKey> key = Optional.empty();
 
         private Builder(List<String> addresses) {
             this.addresses = addresses.stream().map(Endpoint::parse).toList();
@@ -82,14 +84,19 @@ public final class BalsaClient implements AutoCloseable {
             return this;
         }
 
+        /** Proves this key to the ports. A port that lacks it gives no answer, so calls run out of time. */
+        public Builder key(ClientKey own) {
+            key = Optional.of(own);
+            return this;
+        }
+
         /**
          * Opens the client's socket. The first call contacts the members.
          *
          * @throws TransportException when this host has no room for the buffers
          */
         public BalsaClient open() {
-            final RequestLink link = RequestLink.open(ownHost(), RequestLink.ANY_PORT,
-                AeronConfig.defaultDirectoryBase(), RequestHandler.NONE);
+            final RequestLink link = RequestLink.openAsClient(ownHost(), AeronConfig.defaultDirectoryBase(), key);
             try {
                 return new BalsaClient(new ClientRunner(link, addresses, group), group);
             } catch (RuntimeException | Error e) {

@@ -1,7 +1,5 @@
 package io.balsa.client;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.ClientKeys;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.internal.CommandDesk;
@@ -54,6 +53,7 @@ public final class ClientPort implements AutoCloseable {
     public static final class Builder {
         private final Endpoint address;
         private final Map<RaftNode<?>, Offers> nodes = new LinkedHashMap<>();
+        private Optional<ClientKeys> keys = Optional.empty();
 
         /** What a node offers beside the feed. */
         private static final class Offers {
@@ -63,6 +63,15 @@ public final class ClientPort implements AutoCloseable {
 
         private Builder(Endpoint address) {
             this.address = address;
+        }
+
+        /**
+         * Admits only the holders of these keys, each with its rights, and encrypts their datagrams. A port without
+         * keys listens on loopback only, and gives every process of this host all rights.
+         */
+        public Builder keys(ClientKeys admitted) {
+            keys = Optional.of(admitted);
+            return this;
         }
 
         /** Serves a node's group, without streams: its feed, its administration and its queries. */
@@ -118,9 +127,9 @@ public final class ClientPort implements AutoCloseable {
                     + " each with BalsaNode.cluster, or give each member its own port");
             }
             final Dispatcher dispatcher = new Dispatcher(groups);
-            requireLoopback();
-            return new ClientPort(RequestLink.open(address.host(), address.port(), AeronConfig.defaultDirectoryBase(),
-                (request, reply) -> dispatcher.onRequest(request, (right, group) -> true, reply::send)));
+            return new ClientPort(RequestLink.openForClients(address.host(), address.port(),
+                AeronConfig.defaultDirectoryBase(), keys,
+                (grant, request, reply) -> dispatcher.onRequest(grant, request, reply::send)));
         }
 
         private ServedGroup group(RaftNode<?> node, Offers offers) {
@@ -134,18 +143,6 @@ public final class ClientPort implements AutoCloseable {
             offers.streams.accept(group);
             FeedDesk.serve(group, LocalMember.of(node));
             return group;
-        }
-
-        private void requireLoopback() {
-            try {
-                if (!InetAddress.getByName(address.host()).isLoopbackAddress()) {
-                    throw new IllegalArgumentException("port " + address + " has no keys, so it may listen on loopback"
-                        + " only; give it keys(ClientKeys.read(file))");
-                }
-            } catch (UnknownHostException e) {
-                throw new TransportException("cannot listen on UDP " + address + ": the name is unknown; bind a numeric"
-                    + " address of this host", e);
-            }
         }
     }
 

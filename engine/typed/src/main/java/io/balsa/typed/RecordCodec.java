@@ -110,6 +110,14 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
+     * Returns a codec that writes the exact form, which is the faster one, and reads both. It suits messages, such as
+     * those of a remote client, and the commands of a group from {@link Levels#EXACT_RECORDS} on.
+     */
+    public Codec<T> exact() {
+        return Codec.of(this::encodeExact, this::decode);
+    }
+
+    /**
      * Returns the value of these bytes.
      *
      * @throws IllegalArgumentException when they are damaged, or use what this program does not know

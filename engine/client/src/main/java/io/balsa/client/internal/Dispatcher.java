@@ -1,15 +1,14 @@
 package io.balsa.client.internal;
 
 import java.util.Collection;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import io.balsa.aeron.ClientGrant;
 import io.balsa.raft.spi.RaftException;
 
 /**
@@ -27,11 +26,10 @@ public final class Dispatcher {
     /**
      * Answers one request.
      *
-     * @param allows whether the client's key has a right on a group
-     * @param reply  called once, now or on the thread that completes the operation
+     * @param reply called once, now or on the thread that completes the operation
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the action answers both kinds of result
-    public void onRequest(byte[] bytes, BiPredicate<Right, String> allows, Consumer<byte[]> reply) {
+    public void onRequest(ClientGrant grant, byte[] bytes, Consumer<byte[]> reply) {
         final PortRequest request;
         try {
             request = PortRequest.decode(bytes);
@@ -47,9 +45,9 @@ public final class Dispatcher {
         } else if (offer == null) {
             reply.accept(PortAnswer.anonymous(Result.notHere("the port does not offer operation " + request.operation()
                 + " for group " + group.name() + "; run the client's version on the members")).encode());
-        } else if (!allows.test(offer.operation().right(), group.name())) {
-            reply.accept(PortAnswer.anonymous(Result.refused("this client's key lacks the right "
-                + offer.operation().right().name().toLowerCase(Locale.ROOT) + " on group " + group.name()
+        } else if (!grant.allows(offer.operation().right(), group.name())) {
+            reply.accept(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
+                + offer.operation().right() + " on group " + group.name()
                 + "; add it in the members' file of client keys")).encode());
         } else {
             begin(group, offer.handler(), request).whenComplete((result, thrown) ->

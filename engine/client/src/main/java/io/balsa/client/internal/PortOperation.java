@@ -1,5 +1,7 @@
 package io.balsa.client.internal;
 
+import io.balsa.aeron.ClientGrant.Right;
+
 /**
  * Names one thing that a client can ask of a port, and the right that it needs. Numbers are part of the messages: 1 to
  * 15 are those of streams, queries and the feed, and administration begins at 16.
