@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final Optional<Operator<R>> operator;
     private final Optional<SimSessions<R>> sessions;
     private final Optional<SimLeases<R>> leases;
+    private final List<SimWorkload<R>> workloads = new ArrayList<>();
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
         this(simulation, seed, transcribed, true);
@@ -59,8 +61,15 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));
         this.sessions = simulation.replies().map(codec -> new SimSessions<>(world, plan, clients, codec));
-        this.leases = simulation.leases() ? Optional.of(new SimLeases<>(world, random.split(), plan.timeoutNs()))
-            : Optional.empty();
+        this.leases = simulation.features().contains(Simulation.Feature.LEASES)
+            ? Optional.of(new SimLeases<>(world, random.split(), plan.timeoutNs())) : Optional.empty();
+        sessions.ifPresent(workloads::add);
+        if (simulation.features().contains(Simulation.Feature.STREAMS)) {
+            workloads.add(new SimStreams<>(world, plan, clients, sessions.orElseThrow().sessionsExpire()));
+        }
+        if (simulation.features().contains(Simulation.Feature.FEED)) {
+            workloads.add(new SimFeeds<>(world, plan, sessions.isPresent()));
+        }
     }
 
     /** Plays the seed. */
@@ -73,13 +82,13 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             leases.ifPresent(all -> all.start(clients::readByLease));
             world.startWithin(plan.timeoutNs());
             clients.start();
-            sessions.ifPresent(SimSessions::start);
+            workloads.forEach(SimWorkload::start);
             nemesis.start();
             operator.ifPresent(Operator::start);
             clocks.planSteps();
             world.runUntil(plan.chaosNs());
             final long recovery = recover();
-            sessions.ifPresent(all -> all.requireService(this::members));
+            workloads.forEach(workload -> workload.requireService(this::members));
             leases.ifPresent(all -> all.requireBestToLead(this::members));
             clocks.correctAndAwaitTimers(this::members);
             operator.ifPresent(Operator::foundAgain);
@@ -95,7 +104,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private long recover() {
         world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
         clients.stop();
-        sessions.ifPresent(SimSessions::stop);
+        workloads.forEach(SimWorkload::stop);
         operator.ifPresent(Operator::stop);
         leases.ifPresent(SimLeases::stop);
         final long start = schedule.now();
@@ -256,6 +265,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public void onFirstApplied(SimNode<R> node, long index, long content) {
         clients.onFirstApplied(node.id(), content);
+        workloads.forEach(workload -> workload.onFirstApplied(node, index, content));
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Clients that submit at any node: some leave the repeating to the node, others hold a session and repeat a command
  * at several nodes at once. A command is applied once at most, never after a rejection, and answered with its reply.
  */
-final class SimSessions<R> {
+final class SimSessions<R> implements SimWorkload<R> {
     private static final int CLIENTS = 3;
     /** The longest that a client waits, in election timeouts. */
     private static final int PATIENCE = 12;
@@ -54,7 +54,12 @@ final class SimSessions<R> {
             tightLimits ? new SessionLimits(2 + random.nextInt(8), 2 + random.nextInt(30)) : SessionLimits.DEFAULT);
     }
 
-    void start() {
+    boolean sessionsExpire() {
+        return tightLimits;
+    }
+
+    @Override
+    public void start() {
         world.schedule().after(random.nextLong(2 * plan.meanOfferNs() + 1), () -> {
             if (!stopped) {
                 final SimNode<R> node = world.nodes().get(random.nextInt(world.nodes().size()));
@@ -70,12 +75,14 @@ final class SimSessions<R> {
         });
     }
 
-    void stop() {
+    @Override
+    public void stop() {
         stopped = true;
     }
 
     /** In a healthy group of level 2, each member must have a command applied. */
-    void requireService(Supplier<List<SimNode<R>>> members) {
+    @Override
+    public void requireService(Supplier<List<SimNode<R>>> members) {
         final long patienceNs = PATIENCE * plan.timeoutNs();
         world.runUntil(world.schedule().now() + patienceNs + plan.timeoutNs()); // earlier submissions end
         for (final SimNode<R> node : members.get()) {

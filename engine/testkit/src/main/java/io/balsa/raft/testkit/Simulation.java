@@ -3,8 +3,11 @@ package io.balsa.raft.testkit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Durability;
@@ -31,22 +34,36 @@ import io.balsa.raft.testkit.checks.Violation;
  *                   the time
  * @param readings   whether clients read by each {@link io.balsa.raft.Reading}, wherever they are; else at the leader
  * @param replies    present where clients also submit in sessions, at any server
- * @param leases     whether the group has leases and priorities, and half of the reads are by lease
+ * @param features   what further clients use
  * @param <R>        the state machine's result
  */
 public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                             Durability durability, LongFunction<String> replay, int newcomers,
-                            boolean readings, Optional<Codec<R>> replies, boolean leases) {
+                            boolean readings, Optional<Codec<R>> replies, Set<Feature> features) {
+    /** What further clients use, each with its checks. Later versions add constants. */
+    public enum Feature {
+        /** Ordered commands, at members and from outside: what is applied is a prefix of each stream. */
+        STREAMS,
+        /** Consumers of the feed, whose batches must equal the calls of the state machines. */
+        FEED,
+        /** Leases and priorities, with half of the reads by lease: see {@link Simulation#withLeases}. */
+        LEASES
+    }
+
     public Simulation {
         JvmAccess.require();
         groupSizes = List.copyOf(groupSizes);
+        features = Set.copyOf(features);
+        if (features.contains(Feature.STREAMS) && replies.isEmpty()) {
+            throw new IllegalArgumentException("features: streams need sessions; call withSessions first");
+        }
     }
 
-    /** Of a group without leases and priorities. */
+    /** Without further features. */
     public Simulation(Supplier<? extends StateMachine<R>> machine, Commands commands, List<Integer> groupSizes,
                       Durability durability, LongFunction<String> replay, int newcomers, boolean readings,
                       Optional<Codec<R>> replies) {
-        this(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, false);
+        this(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, Set.of());
     }
 
     /** Of a group whose members stay the same. */
@@ -67,23 +84,22 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
 
     public Simulation<R> withGroupSizes(Integer... sizes) {
         return new Simulation<>(machine, commands, List.of(sizes), durability, replay, newcomers, readings, replies,
-            leases);
+            features);
     }
 
     public Simulation<R> withDurability(Durability whenEntriesCount) {
         return new Simulation<>(machine, commands, groupSizes, whenEntriesCount, replay, newcomers, readings, replies,
-            leases);
+            features);
     }
 
     public Simulation<R> withNewcomers(int servers) {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, servers, readings, replies,
-            leases);
+            features);
     }
 
     /** Clients read at any server, and ask for as new a state as each {@link io.balsa.raft.Reading} promises. */
     public Simulation<R> withReadings() {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies,
-            leases);
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, true, replies, features);
     }
 
     /**
@@ -92,7 +108,7 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
      */
     public Simulation<R> withSessions(Codec<R> codec) {
         return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings,
-            Optional.of(codec), leases);
+            Optional.of(codec), features);
     }
 
     /**
@@ -100,12 +116,18 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
      * to 10 %, and processes also pause within a cycle.
      */
     public Simulation<R> withLeases() {
-        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings, replies, true);
+        return with(Feature.LEASES);
+    }
+
+    /** Adds the clients and checks of these features. */
+    public Simulation<R> with(Feature... more) {
+        return new Simulation<>(machine, commands, groupSizes, durability, replay, newcomers, readings, replies,
+            Stream.concat(features.stream(), Stream.of(more)).collect(Collectors.toSet()));
     }
 
     public Simulation<R> withReplay(LongFunction<String> command) {
         return new Simulation<>(machine, commands, groupSizes, durability, command, newcomers, readings, replies,
-            leases);
+            features);
     }
 
     /** Plays one seed: faults first, then a healthy world in which the group must recover. */

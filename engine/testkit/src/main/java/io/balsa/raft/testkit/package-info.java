@@ -14,6 +14,8 @@
  * <li>Acknowledged entries are durable on a majority, and a durable snapshot covers what a log has dropped.
  * <li>Replicas have equal replies and state hashes.
  * <li>Each operation is answered once, and a rejected command is never applied.
+ * <li>With their {@link io.balsa.raft.testkit.Simulation.Feature features}: the commands applied from a stream are a
+ * prefix of it, and a batch of the feed equals the calls of the state machines.
  * <li>A read shows all that was committed before it began.
  * <li>While a lease is valid, no later term has a leader, unless a clock has just jumped.
  * <li>While a timer runs, the time of a machine passes no faster than true time, whatever the wall clocks show. Once

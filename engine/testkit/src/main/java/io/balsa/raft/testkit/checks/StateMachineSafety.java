@@ -84,6 +84,11 @@ public final class StateMachineSafety {
         }
     }
 
+    /** Whether a state machine was given a command or a time at {@code index}. */
+    public boolean hasCallAt(long index) {
+        return index < applied.size() && applied.get((int) index) != null;
+    }
+
     /** Whether the command with this digest was applied at {@code index}. */
     public boolean wasAppliedAt(long index, long content) {
         return index < applied.size() && applied.get((int) index) != null

@@ -1,0 +1,187 @@
+package io.balsa.raft.testkit;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import io.balsa.raft.CommandStream;
+import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.testkit.checks.StreamOrder;
+import io.balsa.raft.testkit.checks.Violation;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Clients that pipeline commands in streams: at a member, or from outside through a {@link RoamingStream}. What is
+ * applied is a prefix of each stream. In a healthy group an open stream has all its commands applied, also those whose
+ * callers have given up.
+ */
+final class SimStreams<R> implements SimWorkload<R> {
+    private static final int CLIENTS = 3;
+    /** The longest that a caller waits, in election timeouts. */
+    private static final int PATIENCE = 12;
+    /** The longest that a healthy group may take for all that is left, in election timeouts. */
+    private static final int RECOVERY = 100;
+    /** The first byte of an ordered command's entry. */
+    private static final byte ORDERED = 3;
+
+    private final SimWorld<R> world;
+    private final Plan plan;
+    private final SimClients<R> commands;
+    private final boolean sessionsExpire;
+    private final RandomGenerator random;
+    private final StreamOrder order = new StreamOrder();
+    private final List<Client> clients = new ArrayList<>();
+    private boolean stopped;
+
+    SimStreams(SimWorld<R> world, Plan plan, SimClients<R> commands, boolean sessionsExpire) {
+        this.world = world;
+        this.plan = plan;
+        this.commands = commands;
+        this.sessionsExpire = sessionsExpire;
+        random = world.newRandom();
+    }
+
+    @Override
+    public void start() {
+        world.schedule().after(random.nextLong(4 * plan.meanOfferNs() + 1), () -> {
+            if (!stopped) {
+                step();
+                start();
+            }
+        });
+    }
+
+    private void step() {
+        clients.removeIf(client -> !client.isOpen());
+        if (clients.size() < CLIENTS) {
+            final SimNode<R> node = world.nodes().get(random.nextInt(world.nodes().size()));
+            if (random.nextBoolean()) {
+                clients.add(new Client(new RoamingStream<>(world, plan, random).forCallers(), Optional.empty()));
+            } else if (node.process().filter(SimProcess::isAwake).isPresent()) {
+                clients.add(atMember(node));
+            }
+            return;
+        }
+        final Client client = clients.get(random.nextInt(CLIENTS));
+        for (int left = 1 + random.nextInt(6); left > 0 && client.isAwake(); left--) {
+            client.submit(Duration.ofNanos(random.nextLong(PATIENCE * plan.timeoutNs())));
+        }
+        if (random.nextInt(40) == 0 && client.isAwake()) {
+            client.close();
+        }
+    }
+
+    private Client atMember(SimNode<R> node) {
+        return new Client(node.process().orElseThrow().agent().stream(), node.process());
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+    }
+
+    @Override
+    public void onFirstApplied(SimNode<R> node, long index, long content) {
+        final LogEntry entry = world.committed().get(index);
+        if (entry.kind() == RaftLog.SESSION && entry.command()[0] == ORDERED) { // other clients may send equal bytes
+            order.onFirstApplied(index, content);
+        }
+    }
+
+    @Override
+    public void requireService(Supplier<List<SimNode<R>>> members) {
+        final List<SimProcess<R>> serving = new ArrayList<>();
+        for (final SimNode<R> node : members.get()) {
+            if (node.process().filter(it -> it.agent().leadership().level() >= Levels.ORDERED_COMMANDS).isPresent()) {
+                serving.add(node.process().orElseThrow());
+                clients.add(atMember(node));
+                clients.getLast().submit(Duration.ZERO);
+            }
+        }
+        final long endNs = world.schedule().now() + RECOVERY * plan.timeoutNs();
+        for (final Client client : clients) {
+            while (client.home.map(serving::contains).orElse(!serving.isEmpty()) && client.isOpen()
+                && !client.taken.isComplete()) {
+                if (!world.runNext(endNs)) {
+                    throw new Violation("Liveness: " + client.taken + " stands still in a healthy group");
+                }
+            }
+        }
+        clients.forEach(Client::close);
+    }
+
+    private final class Client {
+        private final CommandStream<byte[], R> stream;
+        /** Empty for a stream from outside. */
+        private final Optional<SimProcess<R>> home;
+        private final StreamOrder.Stream taken = order.open();
+        private boolean closed;
+
+        Client(CommandStream<byte[], R> stream, Optional<SimProcess<R>> home) {
+            this.stream = stream;
+            this.home = home;
+        }
+
+        boolean isOpen() {
+            return !closed && stream.failure().isEmpty() && (home.isEmpty()
+                || world.nodes().stream().anyMatch(node -> node.process().equals(home)));
+        }
+
+        boolean isAwake() {
+            return home.map(SimProcess::isAwake).orElse(true);
+        }
+
+        void close() {
+            closed = true;
+            stream.close();
+            home.ifPresent(SimProcess::wake);
+        }
+
+        void submit(Duration timeout) {
+            final byte[] command = commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES);
+            final long content = Mix.bytes(new UnsafeBuffer(command), 0, command.length);
+            if (order.knows(content)) {
+                commands.outcomes().onRejected(0, content, "never sent");
+                return;
+            }
+            final CompletableFuture<SubmitOutcome<R>> outcome = stream.submitAsync(command, timeout);
+            if (!outcome.isDone()) {
+                taken.onTaken(content);
+            }
+            home.ifPresent(SimProcess::onAccepted);
+            home.ifPresent(SimProcess::wake);
+            final CompletableFuture<Void> unused = outcome.thenAccept(answer -> {
+                home.ifPresent(SimProcess::onAnswered);
+                world.guarded(() -> check(content, answer));
+            });
+        }
+
+        private void check(long content, SubmitOutcome<R> outcome) {
+            switch (outcome) {
+                case SubmitOutcome.Applied<R> applied -> {
+                    order.onAcknowledged(content);
+                    if (!world.applied().wasAppliedAt(applied.index(), content)
+                        || !Objects.equals(world.applied().replyAt(applied.index()), applied.reply())) {
+                        throw new Violation(taken + " answers " + applied + ", which is another command or reply");
+                    }
+                }
+                case SubmitOutcome.Rejected<R> rejected ->
+                    commands.outcomes().onRejected(0, content, rejected.reason().name());
+                case SubmitOutcome.Unknown<R> unknown -> {
+                    if (unknown.cause() == SubmitOutcome.Cause.REPLY_GONE
+                        || (unknown.cause() == SubmitOutcome.Cause.SESSION_EXPIRED && !sessionsExpire)) {
+                        throw new Violation(taken + " answers " + unknown + " within the limits");
+                    }
+                }
+            }
+        }
+    }
+}
