@@ -4,14 +4,14 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** Keeps the nodes' notices of starts and elections out of a benchmark's output. */
-final class NodeLogs {
+public final class NodeLogs {
     /** Held here, because a logger without a reference is collected and loses its level. */
     private static final Logger BALSA = Logger.getLogger("io.balsa");
 
     private NodeLogs() {
     }
 
-    static void warningsOnly() {
+    public static void warningsOnly() {
         BALSA.setLevel(Level.WARNING);
     }
 }

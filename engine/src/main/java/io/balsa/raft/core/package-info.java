@@ -16,6 +16,7 @@
  *   another leader at once, §3.10   HandOver                   who keeps pace               CatchUp
  *   whether this server may vote    Franchise                  a full disk, a stuck disk    OwnDisk
  *   after a loss, until it votes    Readmission                ... where too many lost it   UnsafeRecovery
+ *   reads without a round, §6.4.1   Lease, VotePromise         who should lead              Priorities, Readiness
  *   what always holds               Invariants
  * </pre>
  *

@@ -1,0 +1,124 @@
+package io.balsa.benchmarks.rig;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.benchmarks.JvmArguments;
+import io.balsa.benchmarks.NodeLogs;
+import io.balsa.benchmarks.Scratch;
+import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.benchmarks.hosts.Link;
+import io.balsa.node.BalsaNode;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.Reading;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Times a read by lease beside one by a round, with 20 ms between three emulated hosts. A priority brings the lead to
+ * member 0, where one caller reads with {@code look}. {@code rig lease} runs it, in about 40 s.
+ */
+final class LeaseReads {
+    private static final String LINK = "regions20";
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long MEASURE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int REPEATS = 3;
+    private static final int LONGEST_SECONDS = 110;
+    private static final int EX_UNAVAILABLE = 69;
+
+    private LeaseReads() {
+    }
+
+    /** Measures; with an id and a directory, runs that member until its input ends. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        if (args.length == 2) {
+            runMember(Integer.parseInt(args[0]), Path.of(args[1]));
+            return;
+        }
+        Hosts.obstacle().ifPresent(obstacle -> {
+            System.err.println("rig: " + obstacle);
+            System.exit(EX_UNAVAILABLE);
+        });
+        final List<Process> members = new ArrayList<>();
+        try (Scratch scratch = new Scratch(); Hosts hosts = Hosts.create(Subject.NODES, scratch.resolve("."))) {
+            hosts.use(Link.parse(LINK));
+            try {
+                for (int id = 0; id < Subject.NODES; id++) {
+                    members.add(start(hosts, id, scratch.resolve("member-" + id)));
+                }
+                if (!members.getFirst().waitFor(LONGEST_SECONDS, TimeUnit.SECONDS)
+                    || members.getFirst().exitValue() != 0) {
+                    throw new IllegalStateException("member 0 did not finish its reads, see above");
+                }
+            } finally {
+                for (final Process member : members) {
+                    member.getOutputStream().close();
+                    member.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    member.destroyForcibly();
+                }
+            }
+        }
+    }
+
+    private static Process start(Hosts hosts, int id, Path dir) throws IOException {
+        final List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(JvmArguments.ofBalsa());
+        command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), LeaseReads.class.getName(),
+            String.valueOf(id), dir.toString()));
+        return new ProcessBuilder(hosts.on(id, command)).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE)
+            .start();
+    }
+
+    private static void runMember(int id, Path dir) throws IOException, InterruptedException {
+        NodeLogs.warningsOnly();
+        final Map<Integer, String> members =
+            Map.of(0, Hosts.address(0) + ":9000", 1, Hosts.address(1) + ":9000", 2, Hosts.address(2) + ":9000");
+        try (RaftNode<Void> node = BalsaNode.of(id, members, dir).cluster("lease").bootstrap(true)
+            .start((index, term, command, offset, length) -> null)) {
+            if (id == 0) {
+                measure(node);
+            } else {
+                System.in.readAllBytes();
+            }
+        }
+    }
+
+    private static void measure(RaftNode<Void> node) throws InterruptedException {
+        Await.first(List.of(node),
+            it -> it.setPriorities(Map.of(0, 1), TIMEOUT) instanceof ChangeOutcome.Done
+                && it.setLease(Duration.ofMillis(250), TIMEOUT) instanceof ChangeOutcome.Done
+                && it.leadership().leads(),
+            "the lead of member 0", Duration.ofMillis(200));
+        read(node, Reading.LEASE);
+        System.out.println(Link.parse(LINK).describe() + "\n\n| reading | reads | p50 us | p99 us | max us |");
+        System.out.println("|---|---|---|---|---|");
+        for (int repeat = 0; repeat < REPEATS; repeat++) {
+            for (final Reading reading : List.of(Reading.LEADER, Reading.LEASE)) {
+                final Histogram took = read(node, reading);
+                System.out.printf(Locale.ROOT, "| %s | %,d | %,.1f | %,.1f | %,.0f |%n", reading, took.getTotalCount(),
+                    took.getValueAtPercentile(50) / 1e3, took.getValueAtPercentile(99) / 1e3, took.getMaxValue() / 1e3);
+            }
+        }
+    }
+
+    private static Histogram read(RaftNode<Void> node, Reading reading) {
+        final Histogram took = new Histogram(2 * TIMEOUT.toNanos(), 3);
+        final long endNs = System.nanoTime() + MEASURE_NS;
+        for (long askedNs = System.nanoTime(); askedNs - endNs < 0; askedNs = System.nanoTime()) {
+            final LookOutcome<Integer> outcome = node.look(() -> 1, reading, TIMEOUT);
+            took.recordValue(System.nanoTime() - askedNs);
+            if (!(outcome instanceof LookOutcome.Seen)) {
+                throw new IllegalStateException("a read was not answered: " + outcome);
+            }
+        }
+        return took;
+    }
+}
