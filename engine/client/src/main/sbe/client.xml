@@ -85,4 +85,95 @@
       <data name="content" id="7" type="varDataEncoding"/>
     </group>
   </sbe:message>
+
+  <!-- Administration. A text that may be absent is empty then. -->
+  <sbe:message name="MemberStatus" id="30" description="A RaftStatus">
+    <field name="nodeId" id="1" type="int32"/>
+    <field name="leaderId" id="2" type="int32"/>
+    <field name="term" id="3" type="int64"/>
+    <field name="lastIndex" id="4" type="int64"/>
+    <field name="durableIndex" id="5" type="int64"/>
+    <field name="commitIndex" id="6" type="int64"/>
+    <field name="appliedIndex" id="7" type="int64"/>
+    <field name="clusterId" id="8" type="int64"/>
+    <field name="elections" id="9" type="int64"/>
+    <field name="framesDropped" id="10" type="int64"/>
+    <field name="sendsRefused" id="11" type="int64"/>
+    <field name="snapshotIndex" id="12" type="int64"/>
+    <field name="firstIndex" id="13" type="int64"/>
+    <field name="snapshotsTaken" id="14" type="int64"/>
+    <field name="snapshotsInstalled" id="15" type="int64"/>
+    <field name="snapshotReceived" id="16" type="int64"/>
+    <field name="snapshotReceiving" id="17" type="int64"/>
+    <field name="checkIndex" id="18" type="int64"/>
+    <field name="checkHash" id="19" type="int64"/>
+    <field name="agreedIndex" id="20" type="int64"/>
+    <field name="agreedHash" id="21" type="int64"/>
+    <field name="slowApplies" id="22" type="int64"/>
+    <field name="slowestApplyMs" id="23" type="int64"/>
+    <field name="membersIndex" id="24" type="int64"/>
+    <field name="voter" id="25" type="uint8"/>
+    <field name="removed" id="26" type="uint8"/>
+    <field name="snapshotWriting" id="27" type="uint8"/>
+    <group name="peers" id="28" dimensionType="groupSizeEncoding">
+      <field name="nodeId" id="1" type="int32"/>
+      <field name="matchIndex" id="2" type="int64"/>
+      <field name="nextIndex" id="3" type="int64"/>
+      <field name="streaming" id="4" type="uint8"/>
+      <field name="connected" id="5" type="uint8"/>
+      <data name="advertised" id="6" type="varDataEncoding"/>
+    </group>
+    <group name="stages" id="29" dimensionType="groupSizeEncoding">
+      <field name="samples" id="1" type="int64"/>
+      <field name="p50Ns" id="2" type="int64"/>
+      <field name="p99Ns" id="3" type="int64"/>
+      <field name="maxNs" id="4" type="int64"/>
+      <data name="name" id="5" type="varDataEncoding"/>
+    </group>
+    <data name="role" id="30" type="varDataEncoding" description="The name of the constant"/>
+    <data name="durability" id="31" type="varDataEncoding" description="The name of the constant"/>
+    <data name="quorumTrouble" id="32" type="varDataEncoding"/>
+    <data name="snapshotFailure" id="33" type="varDataEncoding"/>
+    <data name="mismatch" id="34" type="varDataEncoding"/>
+    <data name="failure" id="35" type="varDataEncoding"/>
+    <data name="members" id="36" type="varDataEncoding" description="Membership.encode"/>
+  </sbe:message>
+  <sbe:message name="LeaderSurvey" id="31" description="What a confirmed leader knows">
+    <field name="membersIndex" id="1" type="int64" description="With term and turn, a ChangeFence"/>
+    <field name="term" id="2" type="int64"/>
+    <field name="turn" id="3" type="int64"/>
+    <data name="status" id="4" type="varDataEncoding" description="A MemberStatus"/>
+  </sbe:message>
+  <sbe:message name="JobRequest" id="32" description="Begins a job, or asks how it has ended">
+    <field name="job" id="1" type="int64" description="Drawn by the client"/>
+    <field name="membersIndex" id="2" type="int64" description="With term and turn, a ChangeFence"/>
+    <field name="term" id="3" type="int64"/>
+    <field name="turn" id="4" type="int64"/>
+    <field name="number" id="5" type="int64" description="The next leader, or the place in a backup"/>
+    <data name="change" id="6" type="varDataEncoding" description="A WantedChange"/>
+  </sbe:message>
+  <sbe:message name="JobAnswer" id="33">
+    <field name="index" id="1" type="int64"/>
+    <field name="verdict" id="2" type="uint8" description="0 pending, 1 done, 2 refused, 3 undecided, 4 failed"/>
+    <data name="data" id="3" type="varDataEncoding" description="If done, members or a BackupOffer; else one line"/>
+  </sbe:message>
+  <sbe:message name="WantedChange" id="34">
+    <field name="member" id="1" type="int32"/>
+    <field name="leaving" id="2" type="int32"/>
+    <field name="leaseMs" id="3" type="int32"/>
+    <field name="kind" id="4" type="uint8"
+           description="0 add, 1 add learner, 2 replace, 3 remove, 4 move, 5 cancel, 6 upgrade, 7 lease, 8 priorities"/>
+    <data name="address" id="5" type="varDataEncoding"/>
+    <data name="priorities" id="6" type="varDataEncoding" description="Pairs of id and priority, each an int32"/>
+  </sbe:message>
+  <sbe:message name="BackupOffer" id="35" description="An OpenSnapshot without its state">
+    <field name="clusterId" id="1" type="int64"/>
+    <field name="index" id="2" type="int64"/>
+    <field name="term" id="3" type="int64"/>
+    <field name="stateHash" id="4" type="int64"/>
+    <field name="contentHash" id="5" type="int64"/>
+    <field name="fileBytes" id="6" type="int64"/>
+    <field name="membersIndex" id="7" type="int64"/>
+    <data name="members" id="8" type="varDataEncoding" description="Membership.encode"/>
+  </sbe:message>
 </sbe:messageSchema>

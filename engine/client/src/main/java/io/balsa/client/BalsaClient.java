@@ -189,6 +189,11 @@ public final class BalsaClient implements AutoCloseable {
         return ClientRunner.await(runner.call(agent -> agent.feed(position, maxBytes, timeoutNs)));
     }
 
+    /** Returns the calls that administer the group: status, members, hand-over, snapshots and backups. */
+    public Admin admin() {
+        return new Admin(runner);
+    }
+
     /** Ends the streams, whose unanswered commands are {@code Unknown}, and fails the calls under way. Idempotent. */
     @Override
     public void close() {

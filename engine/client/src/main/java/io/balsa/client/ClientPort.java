@@ -19,6 +19,8 @@ import io.balsa.client.internal.FeedDesk;
 import io.balsa.client.internal.LocalMember;
 import io.balsa.client.internal.QueryDesk;
 import io.balsa.client.internal.ServedGroup;
+import io.balsa.client.internal.admin.AdminDesk;
+import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.TransportException;
@@ -142,6 +144,7 @@ public final class ClientPort implements AutoCloseable {
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);
             FeedDesk.serve(group, LocalMember.of(node));
+            AdminDesk.serve(group, AdministeredMember.of(node));
             return group;
         }
     }

@@ -1,0 +1,119 @@
+package io.balsa.client;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.ClientRunner;
+import io.balsa.client.internal.Requester;
+import io.balsa.client.internal.Response;
+import io.balsa.client.internal.admin.AdminCalls;
+import io.balsa.client.internal.admin.AdminLine;
+import io.balsa.client.internal.admin.WantedChange;
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Administers a group through its members' {@link ClientPort}s; see {@link BalsaClient#admin}. Backups need the right
+ * {@code backup}, all other calls the right {@code admin}. An address is {@code host:port} of a member's client port.
+ *
+ * <p>Any thread may call it. Each call waits, and throws {@link AdminException} when the ports refuse or the time runs
+ * out. Calls that may take long give up sooner, once their member is silent or the group is without a leader for 30 s.
+ */
+@NullMarked
+public final class Admin {
+    private final AdminCalls calls;
+
+    Admin(ClientRunner runner) {
+        calls = new AdminCalls(new AdminLine() {
+            @Override
+            public Response await(Function<Requester, CompletableFuture<Response>> request) {
+                return ClientRunner.await(runner.call(agent -> request.apply(agent.requester())));
+            }
+
+            @Override
+            public long nowNs() {
+                return System.nanoTime();
+            }
+        }, new SecureRandom());
+    }
+
+    /** Returns one member as it sees itself, also in a group without a leader. */
+    public RaftStatus status(String address, Duration timeout) {
+        return calls.status(Endpoint.parse(address), timeout);
+    }
+
+    /** Returns the status of a leader that a majority has confirmed since this call began, with the members. */
+    public RaftStatus leaderStatus(Duration timeout) {
+        return calls.leaderStatus(timeout);
+    }
+
+    /**
+     * Changes the members as {@link RaftNode#change} does, once at most and across elections. A request that comes late
+     * undoes no later change. Where this throws {@link AdminException}, nothing was changed.
+     *
+     * @return {@link ChangeOutcome.Unknown} when the change may have been made or may go on; see {@link #leaderStatus}
+     */
+    public ChangeOutcome change(Change change, Duration timeout) {
+        return calls.change(new WantedChange.OfMembers(Objects.requireNonNull(change, "change")), timeout);
+    }
+
+    /** As {@link RaftNode#setLease}; it ends as {@link #change} does. */
+    public ChangeOutcome setLease(Duration length, Duration timeout) {
+        return calls.change(new WantedChange.OfLease(length), timeout);
+    }
+
+    /** As {@link RaftNode#setPriorities}; it ends as {@link #change} does. */
+    public ChangeOutcome setPriorities(Map<Integer, Integer> priorities, Duration timeout) {
+        return calls.change(new WantedChange.OfPriorities(priorities), timeout);
+    }
+
+    /**
+     * Transfers leadership as {@link RaftNode#handOver} does, and waits until the next leader is confirmed.
+     *
+     * @param to the next leader; empty for the one that has most of the log
+     * @return why it did not happen, as one line; empty when that member leads
+     */
+    public Optional<String> handOver(OptionalInt to, Duration timeout) {
+        return calls.handOver(to, timeout);
+    }
+
+    /**
+     * Has one member write a snapshot, and returns the index of its last entry.
+     *
+     * @throws RaftException when the member cannot write one; it says why
+     */
+    public long takeSnapshot(String address, Duration timeout) {
+        return calls.takeSnapshot(Endpoint.parse(address), timeout);
+    }
+
+    /**
+     * Opens a snapshot that holds all that the group acknowledged before this call. The module {@code node} verifies
+     * it and makes a file of it:
+     *
+     * <pre>{@code BackupFile.save(() -> client.admin().backup(timeout), file)}</pre>
+     *
+     * @param timeout how long the member may take to catch up and to write the snapshot
+     * @return is fetched while it is read, which throws as these calls do. Close it before the client
+     * @throws RaftException when the member cannot write or read its snapshot, or sends four backups already
+     */
+    public OpenSnapshot backup(Duration timeout) {
+        return calls.backup(Optional.empty(), timeout);
+    }
+
+    /** As {@link #backup(Duration)}, at this member: a follower spares the leader the work. */
+    public OpenSnapshot backup(String address, Duration timeout) {
+        return calls.backup(Optional.of(Endpoint.parse(address)), timeout);
+    }
+}

@@ -1,0 +1,153 @@
+package io.balsa.client.internal.admin;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.random.RandomGenerator;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.AdminException;
+import io.balsa.client.internal.PortOperation;
+import io.balsa.client.internal.Response;
+import io.balsa.client.internal.admin.JobAnswer.Verdict;
+import io.balsa.raft.ChangeFence;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.RaftException;
+
+/** Carries out the calls of {@link io.balsa.client.Admin}, each as a sequence of requests. */
+public final class AdminCalls {
+    /** After such a silence the leader is looked for anew. */
+    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(2);
+    /** After such a silence a member, or a whole group, is taken for gone. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final AdminLine line;
+    private final RandomGenerator random;
+
+    /** A leader that a majority has confirmed, and its port. */
+    private record Leader(Endpoint port, ChangeFence fence, RaftStatus status) {
+    }
+
+    /** Draws the numbers of jobs from {@code random}. */
+    public AdminCalls(AdminLine line, RandomGenerator random) {
+        this.line = line;
+        this.random = random;
+    }
+
+    /** Returns one member's status. */
+    public RaftStatus status(Endpoint member, Duration timeout) {
+        return StatusMessage.decode(Errand.reply(
+            new Errand(line, timeout).ask(Optional.of(member), AdminOperations.STATUS, Fields.NONE, timeout)));
+    }
+
+    /** Returns the leader's status. */
+    public RaftStatus leaderStatus(Duration timeout) {
+        return leader(new Errand(line, timeout), timeout).status();
+    }
+
+    private static Leader leader(Errand errand, Duration patience) {
+        final Response response = errand.ask(Optional.empty(), AdminOperations.SURVEY, Fields.NONE, patience);
+        final Survey survey = Survey.decode(Errand.reply(response));
+        return new Leader(response.member(), survey.fence(), survey.status());
+    }
+
+    /**
+     * Has a change made once at most. It gets a newer fence only with proof that no request for it has written an
+     * entry: a refusal within the term, or members that are still those of its fence. With the old fence it can only
+     * learn the outcome.
+     */
+    public ChangeOutcome change(WantedChange change, Duration timeout) {
+        final byte[] wanted = change.encode();
+        final Errand errand = new Errand(line, timeout);
+        Leader leader = leader(errand, PATIENCE);
+        ChangeFence fence = leader.fence();
+        boolean mayHaveBegun = false;
+        try {
+            while (true) {
+                final JobAnswer answer = job(errand, leader, AdminOperations.CHANGE, fence, 0, wanted);
+                if (answer.verdict() == Verdict.DONE) {
+                    return new ChangeOutcome.Done(answer.index(), Fields.members(answer.data()));
+                }
+                final ChangeOutcome.Refused refusal = new ChangeOutcome.Refused(answer.why());
+                final boolean isRefused = answer.verdict() == Verdict.REFUSED;
+                final boolean isFinal = isRefused && !refusal.equals(ChangeFence.PASSED);
+                if (isFinal && !mayHaveBegun) {
+                    return refusal;
+                }
+                mayHaveBegun |= !isRefused;
+                leader = leader(errand, PATIENCE);
+                mayHaveBegun |= leader.fence().term() != fence.term();
+                final boolean wroteNothing = !mayHaveBegun || leader.status().members().index() == fence.membersIndex();
+                if (isRefused && !wroteNothing) { // it may have been made, and cancelled or undone since
+                    return new ChangeOutcome.Unknown(Outcome.Cause.LEADERSHIP_LOST);
+                } else if (isFinal && !leader.fence().equals(fence)) { // no earlier request can begin any more
+                    return refusal;
+                } else if (wroteNothing) {
+                    fence = leader.fence();
+                }
+            }
+        } catch (AdminException e) {
+            return new ChangeOutcome.Unknown(Outcome.Cause.TIMEOUT);
+        }
+    }
+
+    private JobAnswer job(Errand errand, Leader leader, PortOperation operation, ChangeFence fence, int number,
+                          byte[] change) {
+        return errand.job(leader.port(), operation, new JobRequest(random.nextLong(), fence, number, change),
+            LEADER_PATIENCE);
+    }
+
+    /** Transfers leadership, and returns why that failed. */
+    public Optional<String> handOver(OptionalInt to, Duration timeout) {
+        if (to.orElse(0) < 0) {
+            return Optional.of("node " + to.getAsInt() + " is no member");
+        }
+        final Errand errand = new Errand(line, timeout);
+        Leader leader = leader(errand, PATIENCE);
+        final int first = leader.status().nodeId();
+        boolean wasMade = false;
+        while (to.isPresent() ? leader.status().nodeId() != to.getAsInt() : leader.status().nodeId() == first) {
+            if (wasMade) {
+                return Optional.of("node " + leader.status().nodeId() + " has won the election instead; ask again");
+            }
+            final JobAnswer answer =
+                job(errand, leader, AdminOperations.HAND_OVER, leader.fence(), to.orElse(-1), Fields.NONE);
+            final Leader asked = leader;
+            leader = leader(errand, PATIENCE);
+            if (answer.verdict() == Verdict.REFUSED && leader.fence().term() == asked.fence().term()) {
+                return Optional.of("node " + asked.status().nodeId() + " still leads: " + answer.why());
+            }
+            wasMade = answer.verdict() == Verdict.DONE;
+        }
+        return Optional.empty();
+    }
+
+    /** Has a member take a snapshot, and returns its index. */
+    public long takeSnapshot(Endpoint member, Duration timeout) {
+        return new Errand(line, timeout)
+            .complete(member, AdminOperations.SNAPSHOT, JobRequest.of(random.nextLong(), 0), PATIENCE).index();
+    }
+
+    /** Reads at this member or at any, has that member take a snapshot, and opens it. */
+    public OpenSnapshot backup(Optional<Endpoint> at, Duration timeout) {
+        final Errand errand = new Errand(line, timeout);
+        final Response read = errand.ask(at, AdminOperations.BACKUP_READ, Fields.NONE, PATIENCE);
+        final long readIndex = JobAnswer.decode(Errand.reply(read)).index();
+        final long job = random.nextLong();
+        final BackupOffer offer = BackupOffer.decode(
+            errand.complete(read.member(), AdminOperations.BACKUP_OPEN, JobRequest.of(job, 0), PATIENCE).data());
+        final OpenSnapshot open = offer.with(new RemoteState(line, read.member(), job, offer.snapshot().length(),
+            Collections.min(List.of(timeout, PATIENCE))));
+        if (open.snapshot().index() < readIndex) { // the member has restarted in between
+            open.close();
+            throw new RaftException("the snapshot of " + read.member() + " ends at entry " + open.snapshot().index()
+                + ", before the acknowledged entry " + readIndex + "; ask again");
+        }
+        return open;
+    }
+}

@@ -1,0 +1,133 @@
+package io.balsa.client.internal.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.PortRequest;
+import io.balsa.client.internal.Result;
+import io.balsa.client.internal.ServedGroup;
+import io.balsa.client.internal.admin.JobAnswer.Verdict;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.ReadOutcome;
+import io.balsa.raft.Reading;
+import io.balsa.raft.spi.RaftException;
+
+/** Answers the {@link AdminOperations} at one member. It has no thread and no clock. */
+public final class AdminDesk {
+    private static final JobAnswer NOT_LEADING = JobAnswer.because(Verdict.UNDECIDED, "it has lost the lead");
+
+    private final AdministeredMember member;
+    private final Jobs jobs = new Jobs();
+    /** Apart, so that a key which may only take backups reaches no change. */
+    private final Jobs backups = new Jobs();
+    private final Downloads downloads;
+
+    private AdminDesk(AdministeredMember member) {
+        this.member = member;
+        downloads = new Downloads(member);
+    }
+
+    /** Adds administration to what a port offers for this member's group. */
+    public static void serve(ServedGroup group, AdministeredMember member) {
+        final AdminDesk desk = new AdminDesk(member);
+        group.on(AdminOperations.STATUS, request -> desk.status())
+            .on(AdminOperations.SURVEY, request -> desk.afterRead(Reading.LEADER, index -> member.aside(desk::survey)))
+            .on(AdminOperations.CHANGE, job(desk.jobs, desk::change))
+            .on(AdminOperations.HAND_OVER, job(desk.jobs, desk::handOver))
+            .on(AdminOperations.SNAPSHOT, job(desk.jobs, request -> desk.snapshot()))
+            .on(AdminOperations.BACKUP_READ, request -> desk.readForBackup())
+            .on(AdminOperations.BACKUP_OPEN, job(desk.backups, desk::openBackup))
+            .on(AdminOperations.BACKUP_CHUNK, desk::chunk)
+            .on(AdminOperations.BACKUP_CLOSE, desk::closeBackup);
+    }
+
+    private static ServedGroup.Handler job(Jobs jobs, Function<JobRequest, CompletableFuture<JobAnswer>> begin) {
+        return request -> {
+            final JobRequest job = JobRequest.decode(request.body());
+            return jobs.await(job.job(), () -> begin.apply(job)).thenApply(AdminDesk::result);
+        };
+    }
+
+    private static Result result(JobAnswer answer) {
+        return Result.done(0, answer.encode());
+    }
+
+    private CompletableFuture<Result> status() {
+        return member.aside(() -> Result.done(0, StatusMessage.encode(member.status())));
+    }
+
+    /** A deposed leader, or a member that lags, would answer from an older state. */
+    private CompletableFuture<Result> afterRead(Reading reading, LongFunction<CompletableFuture<Result>> then) {
+        return member.readable(reading).thenCompose(outcome -> switch (outcome) {
+            case ReadOutcome.Readable readable -> then.apply(readable.readIndex());
+            case ReadOutcome.NotReadable refusal -> completedFuture(Result.elsewhere(switch (refusal.reason()) {
+                case NOT_LEADER -> refusal.leaderHint() < 0 ? "it knows no leader"
+                    : "it takes node " + refusal.leaderHint() + " for the leader";
+                case STOPPED -> "it has stopped";
+                case OVERLOADED, TOO_LARGE, DISK_FULL -> "it is overloaded";
+            }));
+            case ReadOutcome.TimedOut late -> completedFuture(Result.elsewhere("no majority confirms its leader"));
+        });
+    }
+
+    private Result survey() {
+        return member.changeFence().map(fence -> new Survey(fence, member.status()))
+            .filter(survey -> survey.status().term() == survey.fence().term()
+                && survey.status().leaderId() == survey.status().nodeId())
+            .map(survey -> Result.done(0, survey.encode())).orElseGet(() -> Result.elsewhere(NOT_LEADING.why()));
+    }
+
+    private CompletableFuture<JobAnswer> change(JobRequest request) {
+        return member.change(WantedChange.decode(request.change()), request.fence()).thenApply(end -> switch (end) {
+            case ChangeOutcome.Done done -> JobAnswer.done(done.index(), done.members().encode());
+            case ChangeOutcome.Refused refused -> JobAnswer.because(Verdict.REFUSED, refused.reason());
+            case ChangeOutcome.NotLeader elsewhere -> NOT_LEADING; // it may have begun the change before a restart
+            case ChangeOutcome.Unknown unknown -> NOT_LEADING;
+        });
+    }
+
+    /** The request names a term, or a late copy would depose a later leader. */
+    private CompletableFuture<JobAnswer> handOver(JobRequest request) {
+        MessageReader.require(request.number() == (int) request.number(), "member");
+        final Leadership now = member.leadership();
+        if (!now.leads() || now.term() != request.fence().term()) {
+            return completedFuture(NOT_LEADING);
+        }
+        return member.handOver((int) request.number()).thenApply(failure -> failure
+            .map(why -> JobAnswer.because(Verdict.REFUSED, why)).orElseGet(() -> JobAnswer.done(0, Fields.NONE)));
+    }
+
+    private CompletableFuture<JobAnswer> snapshot() {
+        return member.takeSnapshot().thenApply(index -> JobAnswer.done(index, Fields.NONE));
+    }
+
+    private CompletableFuture<Result> readForBackup() {
+        return afterRead(Reading.ANYWHERE, index -> completedFuture(result(JobAnswer.done(index, Fields.NONE))));
+    }
+
+    private CompletableFuture<JobAnswer> openBackup(JobRequest request) {
+        return member.takeSnapshot().thenCompose(index -> member.aside(() -> {
+            final OpenSnapshot open =
+                member.openSnapshot().orElseThrow(() -> new RaftException("its snapshot is gone; ask again"));
+            downloads.add(request.job(), open);
+            return JobAnswer.done(open.snapshot().index(), BackupOffer.of(open).encode());
+        }));
+    }
+
+    private CompletableFuture<Result> chunk(PortRequest request) {
+        final JobRequest job = JobRequest.decode(request.body());
+        return downloads.chunk(job.job(), job.number())
+            .handle((bytes, thrown) -> result(thrown == null ? JobAnswer.done(0, bytes) : JobAnswer.failed(thrown)));
+    }
+
+    private CompletableFuture<Result> closeBackup(PortRequest request) {
+        downloads.close(JobRequest.decode(request.body()).job());
+        return completedFuture(result(JobAnswer.done(0, Fields.NONE)));
+    }
+}

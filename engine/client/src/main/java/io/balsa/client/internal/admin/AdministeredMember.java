@@ -1,0 +1,52 @@
+package io.balsa.client.internal.admin;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.balsa.raft.ChangeFence;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.ReadOutcome;
+import io.balsa.raft.Reading;
+
+/**
+ * Makes the calls of administration at a member, which is a {@link RaftNode} or a simulated one. Each is as the node's
+ * method of that name. Those that wait are called within {@link #aside} only.
+ */
+public interface AdministeredMember {
+    /** Returns the calls of a node. */
+    static AdministeredMember of(RaftNode<?> node) {
+        return new RunningMember(node);
+    }
+
+    Leadership leadership();
+
+    CompletableFuture<ReadOutcome> readable(Reading reading);
+
+    CompletableFuture<ChangeOutcome> change(WantedChange change, ChangeFence fence);
+
+    /** Takes a negative id for the member that has most of the log. */
+    CompletableFuture<Optional<String>> handOver(int to);
+
+    CompletableFuture<Long> takeSnapshot();
+
+    /** Waits for the loop. */
+    RaftStatus status();
+
+    /** Waits for the loop. */
+    Optional<ChangeFence> changeFence();
+
+    /** Waits for the disk. */
+    Optional<OpenSnapshot> openSnapshot();
+
+    /** Runs work that may wait, off the port's thread. */
+    <T> CompletableFuture<T> aside(Supplier<T> work);
+
+    /** Runs a short task later. */
+    void after(Duration delay, Runnable task);
+}

@@ -1,0 +1,98 @@
+package io.balsa.client.internal.admin;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.spi.RaftException;
+
+/** Holds the snapshots that clients fetch from one member, each as one open stream. Any thread. */
+final class Downloads {
+    /** Each holds a file, which keeps its room on the disk after newer snapshots have replaced it. */
+    static final int MOST = 4;
+    static final int CHUNK_BYTES = 256 << 10;
+    /** A snapshot is closed after one such span, or two, in which its client asked for nothing. */
+    static final Duration IDLE = Duration.ofMinutes(1);
+
+    private final AdministeredMember member;
+    private final Map<Long, Download> open = new HashMap<>();
+
+    private static final class Download {
+        private final OpenSnapshot snapshot;
+        /** The last chunk is kept, since its answer may be lost. */
+        private CompletableFuture<byte[]> chunk = CompletableFuture.completedFuture(Fields.NONE);
+        private long chunkPlace;
+        private boolean asked = true;
+
+        Download(OpenSnapshot snapshot) {
+            this.snapshot = snapshot;
+        }
+
+        byte[] read() {
+            try {
+                return snapshot.state().readNBytes(CHUNK_BYTES);
+            } catch (IOException e) {
+                throw new RaftException("its snapshot cannot be read: " + e + "; check the disk", e);
+            }
+        }
+    }
+
+    Downloads(AdministeredMember member) {
+        this.member = member;
+    }
+
+    /** Takes a snapshot that is open, and closes it if there is no place for it. */
+    synchronized void add(long job, OpenSnapshot snapshot) {
+        if (open.size() == MOST || open.containsKey(job)) {
+            snapshot.close();
+            throw new RaftException(MOST + " clients fetch a backup of it already; ask again when one is done");
+        }
+        final Download download = new Download(snapshot);
+        open.put(job, download);
+        closeWhenIdle(job, download);
+    }
+
+    private synchronized void closeWhenIdle(long job, Download download) {
+        if (!download.equals(open.get(job))) {
+            return;
+        }
+        if (download.asked || !download.chunk.isDone()) {
+            download.asked = false;
+            member.after(IDLE, () -> closeWhenIdle(job, download));
+        } else {
+            close(job);
+        }
+    }
+
+    /** Returns the chunk that begins here: the last one again, or the one after it. */
+    synchronized CompletableFuture<byte[]> chunk(long job, long place) {
+        final Download download = open.get(job);
+        if (download == null) {
+            return CompletableFuture.failedFuture(new RaftException("it holds that snapshot open no more, after a"
+                + " restart or a minute of silence; begin again"));
+        }
+        download.asked = true;
+        if (download.chunk.state() == CompletableFuture.State.SUCCESS
+            && place == download.chunkPlace + download.chunk.resultNow().length) {
+            download.chunkPlace = place;
+            download.chunk = member.aside(download::read);
+        }
+        return place == download.chunkPlace ? download.chunk
+            : CompletableFuture.failedFuture(new RaftException("byte " + place + " is out of turn; begin again"));
+    }
+
+    /** Closes a snapshot, once the chunk under way is read. */
+    @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail
+    synchronized void close(long job) {
+        final Download download = open.remove(job);
+        if (download != null) {
+            download.chunk.whenComplete((bytes, thrown) -> member.aside(() -> {
+                download.snapshot.close(); // the last close of a deleted file frees its blocks, which takes time
+                return job;
+            }));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.balsa.client.internal.admin;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.AdminException;
+import io.balsa.client.internal.PortOperation;
+import io.balsa.client.internal.Response;
+import io.balsa.client.internal.Result;
+import io.balsa.client.internal.admin.JobAnswer.Verdict;
+import io.balsa.raft.spi.RaftException;
+
+/** Makes the requests of one call of administration, within the time of that call. */
+final class Errand {
+    private final AdminLine line;
+    private final long startNs;
+    private final long timeoutNs;
+
+    Errand(AdminLine line, Duration timeout) {
+        this.line = line;
+        startNs = line.nowNs();
+        timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
+    boolean hasTime() {
+        return leftNs() > 0;
+    }
+
+    private long leftNs() {
+        return timeoutNs - (line.nowNs() - startNs);
+    }
+
+    /** Asks this member, or else any, for no longer than {@code patience}. */
+    Response ask(Optional<Endpoint> member, PortOperation operation, byte[] body, Duration patience) {
+        final long waitNs = Math.min(leftNs(), TimeUnit.NANOSECONDS.convert(patience));
+        return line.await(requester -> member.isPresent() ? requester.askOnly(member.get(), operation, body, waitNs)
+            : requester.ask(operation, body, waitNs));
+    }
+
+    /** Returns the reply, or throws why there is none. */
+    static byte[] reply(Response response) {
+        if (!response.isDone()) {
+            throw new AdminException(response.result().why(), response.result().status() != Result.Status.ELSEWHERE);
+        }
+        return response.result().body();
+    }
+
+    /**
+     * Waits for a job. It is undecided once the time is over, or the member is silent for {@code patience}.
+     *
+     * @throws RaftException when the port refuses the request, or the job fails
+     */
+    JobAnswer job(Endpoint member, PortOperation operation, JobRequest request, Duration patience) {
+        for (boolean heard = false;; heard = true) {
+            final Response response = ask(Optional.of(member), operation, request.encode(), patience);
+            if (response.result().status() == Result.Status.ELSEWHERE) {
+                return JobAnswer.because(Verdict.UNDECIDED, !heard || hasTime() ? response.result().why()
+                    : member + " is still at work after " + timeoutNs / 1_000_000 + " ms; allow more time");
+            }
+            final JobAnswer answer = JobAnswer.decode(reply(response));
+            if (answer.verdict() == Verdict.FAILED) {
+                throw new RaftException(member + " says: " + answer.why());
+            }
+            if (answer.verdict() != Verdict.PENDING) {
+                return answer;
+            }
+        }
+    }
+
+    /** As {@link #job}, and throws unless it is done. */
+    JobAnswer complete(Endpoint member, PortOperation operation, JobRequest request, Duration patience) {
+        final JobAnswer answer = job(member, operation, request, patience);
+        if (answer.verdict() != Verdict.DONE) {
+            throw new AdminException(answer.why(), answer.verdict() == Verdict.REFUSED);
+        }
+        return answer;
+    }
+}

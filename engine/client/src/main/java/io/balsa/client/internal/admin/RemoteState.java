@@ -1,0 +1,75 @@
+package io.balsa.client.internal.admin;
+
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.MessageReader;
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Fetches the state of a snapshot that a member holds open, a chunk at a time. It throws {@link RaftException} where
+ * member or network fail, so that its reader can tell those from its own disk.
+ */
+final class RemoteState extends InputStream {
+    /** A member that misses the close lets go by itself. */
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+
+    private final AdminLine line;
+    private final Endpoint member;
+    private final long job;
+    private final long mostBytes;
+    private final Duration patience;
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private long place;
+    private boolean ended;
+    private boolean closed;
+
+    /** Waits as long as {@code patience} for each chunk. */
+    RemoteState(AdminLine line, Endpoint member, long job, long mostBytes, Duration patience) {
+        this.line = line;
+        this.member = member;
+        this.job = job;
+        this.mostBytes = mostBytes;
+        this.patience = patience;
+    }
+
+    @Override
+    public int read() {
+        return hasBytes() ? chunk.get() & 0xFF : -1;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) {
+        Objects.checkFromIndexSize(offset, length, target.length);
+        if (length > 0 && !hasBytes()) {
+            return -1;
+        }
+        final int taken = Math.min(length, chunk.remaining());
+        chunk.get(target, offset, taken);
+        return taken;
+    }
+
+    private boolean hasBytes() {
+        if (!chunk.hasRemaining() && !ended) {
+            chunk = ByteBuffer.wrap(new Errand(line, patience)
+                .complete(member, AdminOperations.BACKUP_CHUNK, JobRequest.of(job, place), patience).data());
+            place += chunk.remaining();
+            ended = !chunk.hasRemaining();
+            MessageReader.require(place <= mostBytes, "length of a backup");
+        }
+        return chunk.hasRemaining();
+    }
+
+    @Override
+    public void close() {
+        if (!closed && !Thread.currentThread().isInterrupted()) {
+            closed = true;
+            new Errand(line, patience)
+                .ask(Optional.of(member), AdminOperations.BACKUP_CLOSE, JobRequest.of(job, 0).encode(), CLOSE_PATIENCE);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.balsa.client.internal.admin;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.balsa.raft.ChangeFence;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.ReadOutcome;
+import io.balsa.raft.Reading;
+import io.balsa.raft.spi.RaftException;
+
+/** Administers a {@link RaftNode}. Its threads begin with a request, and end when they are idle. */
+final class RunningMember implements AdministeredMember {
+    /** One for each backup that waits for the disk, and some for status and hand-over. */
+    private static final int THREADS = Downloads.MOST + 4;
+    private static final int MOST_WAITING = 1024;
+    /** The engine ends a hand-over by itself, within a few election timeouts. */
+    private static final Duration HAND_OVER = Duration.ofMinutes(10);
+
+    private final RaftNode<?> node;
+    private final ThreadPoolExecutor threads;
+
+    RunningMember(RaftNode<?> node) {
+        this.node = node;
+        threads = new ThreadPoolExecutor(THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MOST_WAITING),
+            Thread.ofPlatform().daemon().name(node.name() + "-admin").factory(), (task, pool) -> {
+                throw new RaftException(MOST_WAITING + " requests of administration wait at " + node.name()
+                    + " already; ask again later");
+            });
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public Leadership leadership() {
+        return node.leadership();
+    }
+
+    @Override
+    public CompletableFuture<ReadOutcome> readable(Reading reading) {
+        return node.readableAsync(reading);
+    }
+
+    @Override
+    public CompletableFuture<ChangeOutcome> change(WantedChange change, ChangeFence fence) {
+        return switch (change) {
+            case WantedChange.OfMembers members -> node.changeAsync(members.change(), fence);
+            case WantedChange.OfLease lease -> node.setLeaseAsync(lease.length(), fence);
+            case WantedChange.OfPriorities ranks -> node.setPrioritiesAsync(ranks.priorities(), fence);
+        };
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> handOver(int to) {
+        return aside(() -> node.handOver(to < 0 ? OptionalInt.empty() : OptionalInt.of(to), HAND_OVER));
+    }
+
+    @Override
+    public CompletableFuture<Long> takeSnapshot() {
+        return node.takeSnapshot();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return node.status();
+    }
+
+    @Override
+    public Optional<ChangeFence> changeFence() {
+        return node.changeFence();
+    }
+
+    @Override
+    public Optional<OpenSnapshot> openSnapshot() {
+        return node.openSnapshot();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> aside(Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, threads);
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run).execute(task);
+    }
+}
