@@ -39,8 +39,9 @@ public final class RaftAgent<R> {
      * Recovers a node from its storage. The agent owns {@code storage} and {@code transport} from here on. While its
      * disk stalls it buffers up to 16 MiB, whatever the size of the heap, so that runs are alike on every machine.
      *
-     * @param offLoop runs tasks that wait for the disk: one writes a snapshot, one reads one, one receives one. At most
-     *                three run at once, best on threads of their own. Tasks may be dropped once the agent is closed
+     * @param offLoop runs tasks that wait for the disk: one writes a snapshot, one reads one, one receives one, one
+     *                forces a state on disk. At most four run at once, best on threads of their own. Tasks may be
+     *                dropped once the agent is closed
      * @param random  election timeouts are drawn from it
      * @param nowNs   the time of the clock that {@link #doWork} will be given
      */

@@ -19,6 +19,7 @@ import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.ThreadOptions;
@@ -190,11 +191,23 @@ public final class MmapStorage implements Storage {
      * @param durability the group's mode, in case the directory has lost it
      */
     public static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Durability durability) {
-        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, RealDisk.REAL);
+        return rebuildIfDamaged(dir, clusterId, nodeId, durability, Optional.empty());
+    }
+
+    /**
+     * As above, for a node whose state is on disk. The caller clears that state after the directory was emptied.
+     *
+     * @param mark stands for the front of the log, as a snapshot does; the directory counts as damaged, and its votes
+     *             as lost, when the mark is of another store or of a later term
+     * @throws RaftException also when the mark belongs to another group or node
+     */
+    public static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
+                                                      Optional<StateMark> mark) {
+        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, mark, RealDisk.REAL);
     }
 
     static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Disk disk) {
-        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, Durability.FORCED, disk);
+        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, Durability.FORCED, Optional.empty(), disk);
     }
 
     /**

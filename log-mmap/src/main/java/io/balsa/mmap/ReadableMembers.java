@@ -35,13 +35,18 @@ final class ReadableMembers {
         return newest;
     }
 
+    /** Takes the members of a snapshot or of a mark, unless newer ones are known. */
+    void take(Membership.Entry entry) {
+        if (entry.index() >= snapshotsIndex) {
+            newest = Optional.of(entry.membership());
+            snapshotsIndex = entry.index();
+        }
+    }
+
     void readSnapshots(Path dir, Disk disk) throws IOException {
         for (final Path file : SnapshotDirectory.list(SnapshotDirectory.of(dir))) { // the newest last
             try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
-                reader.summary().header().configuration().ifPresent(entry -> {
-                    newest = Optional.of(entry.membership());
-                    snapshotsIndex = entry.index();
-                });
+                reader.summary().header().configuration().ifPresent(this::take);
             } catch (AccessDeniedException e) {
                 throw e;
             } catch (IOException | LogCorruptException unreadable) {

@@ -22,6 +22,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
 
@@ -43,26 +44,30 @@ final class Rebuild {
     private final long clusterId;
     private final int nodeId;
     private final Durability durability;
+    /** Of the node's state on disk. */
+    private final Optional<StateMark> mark;
     private final Disk disk;
 
-    private Rebuild(Path dir, long clusterId, int nodeId, Durability durability, Disk disk) {
+    private Rebuild(Path dir, long clusterId, int nodeId, Durability durability, Optional<StateMark> mark, Disk disk) {
         this.dir = dir;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.durability = durability;
+        this.mark = mark;
         this.disk = disk;
     }
 
     /** Empties it, whatever it holds. */
     static Standing prepare(Path dir, long clusterId, int nodeId, Durability durability, Disk disk) {
-        return locked(new Rebuild(dir, clusterId, nodeId, durability, disk),
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), disk),
             rebuild -> Optional.of(rebuild.prepare())).orElseThrow();
     }
 
     /** Empties it unless it is sound; empty if it is. */
     static Optional<Standing> prepareIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
-                                               Disk disk) {
-        return locked(new Rebuild(dir, clusterId, nodeId, durability, disk),
+                                               Optional<StateMark> mark, Disk disk) {
+        mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, mark, disk),
             rebuild -> rebuild.isSound() ? Optional.empty() : Optional.of(rebuild.prepare()));
     }
 
@@ -89,13 +94,19 @@ final class Rebuild {
     }
 
     /**
-     * Whether a start would find all that it needs: the log, and the newest snapshot to its end. What cannot be read is
-     * lost; but what this process may not read is not, and nothing is emptied for that.
+     * Whether a start would find all that it needs: the log, and the newest snapshot to its end or a mark that reaches
+     * the log. What cannot be read is lost; but what this process may not read is not, and nothing is emptied for that.
      */
     private boolean isSound() throws IOException {
         try {
-            final long firstIndex =
-                Recovery.scan(dir, VoteFile.read(dir, disk), disk).recovered().firstIndex();
+            final VoteFile.Slot slot = VoteFile.read(dir, disk);
+            final long firstIndex = Recovery.scan(dir, slot, disk).recovered().firstIndex();
+            if (lacksVotes(slot)) {
+                return false;
+            }
+            if (mark.filter(found -> found.index() >= firstIndex - 1).isPresent()) {
+                return true;
+            }
             final Optional<Path> newest = SnapshotDirectory.newest(SnapshotDirectory.of(dir));
             return newest.isPresent() ? isSound(newest.get(), firstIndex) : firstIndex == 1;
         } catch (AccessDeniedException e) {
@@ -103,6 +114,12 @@ final class Rebuild {
         } catch (LogCorruptException | IOException unreadable) {
             return false;
         }
+    }
+
+    /** Whether the mark proves that the node has run on another directory, or on a later state of this one. */
+    private boolean lacksVotes(VoteFile.Slot slot) {
+        return mark.filter(found -> found.storeId() != slot.identity().storeId() || found.term() > slot.currentTerm())
+            .isPresent();
     }
 
     private boolean isSound(Path snapshot, long firstIndex) throws IOException {
@@ -123,6 +140,7 @@ final class Rebuild {
             checkIsANodes();
         }
         final ReadableMembers members = new ReadableMembers(newest.map(slot -> slot.identity().storeId()));
+        mark.flatMap(StateMark::members).ifPresent(members::take);
         members.readSnapshots(dir, disk);
         checkSegments(members);
 
@@ -130,7 +148,7 @@ final class Rebuild {
         // that has not seen the newest run.
         final long newestRun = SegmentFiles.newestRun(dir, disk);
         final boolean known = newest.isPresent() && slots.orElseThrow().bothSound()
-            && newestRun <= newest.get().bootCounter();
+            && newestRun <= newest.get().bootCounter() && !lacksVotes(newest.get());
         final VoteFile.Slot slot = newest.isPresent() ? kept(newest.get(), known, newestRun) : drawn();
         if (newest.isEmpty() && Files.exists(file)) {
             moveAside(file);

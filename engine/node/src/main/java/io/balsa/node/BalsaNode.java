@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,9 +28,13 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Threads;
 
@@ -142,7 +147,8 @@ public final class BalsaNode {
     /**
      * Says whether a damaged or wiped directory is to be emptied, and filled again by the peers; see
      * {@link MmapStorage#rebuildIfDamaged(Path, long, int, Durability)}. A sound one is left as it is. Name the group
-     * and its durability as well, where they are not the defaults: a wiped directory no longer tells them.
+     * and its durability as well, where they are not the defaults: a wiped directory no longer tells them. A state
+     * {@link OnDisk} is cleared with its directory, or alone if only it is damaged; never that of another member.
      */
     public BalsaNode rebuild(boolean rebuild) {
         this.rebuild = rebuild;
@@ -212,7 +218,22 @@ public final class BalsaNode {
      */
     public <R> RaftNode<R> start(StateMachine<R> machine) {
         Objects.requireNonNull(machine, "machine");
-        try (OpenNode node = open()) {
+        try {
+            return start(machine, true);
+        } catch (LogCorruptException damaged) {
+            if (!rebuild || machine.onDisk().isEmpty()) {
+                throw damaged;
+            }
+            GuardedLogger.of(BalsaNode.class).log(System.Logger.Level.WARNING, groupName + "-" + id + ": "
+                + String.valueOf(damaged.getMessage()).replaceFirst("\\): .*", ")") + ": the state is cleared and"
+                + " rebuilt");
+            return start(machine, false);
+        }
+    }
+
+    /** @param trustsMark false once the mark or its state has turned out to be damaged */
+    private <R> RaftNode<R> start(StateMachine<R> machine, boolean trustsMark) {
+        try (OpenNode node = open(machine.onDisk(), trustsMark)) {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
                 GuardedLogger.of(BalsaNode.class).log(System.Logger.Level.WARNING, "directory " + dir
                     + " was empty: node " + id + " follows but does not vote, since it may have forgotten votes; start "
@@ -244,19 +265,32 @@ public final class BalsaNode {
 
     /**
      * Opens the directory and the ports without taking part yet, for callers who look at the storage first or keep it.
+     * For a state on disk, call {@link #open(OnDisk)}.
      *
      * @throws IllegalArgumentException when the description cannot work: nothing was changed
      * @throws RaftException            when a part cannot be opened: one line that says what to do
      */
     public OpenNode open() {
+        return open(Optional.empty(), true);
+    }
+
+    /**
+     * As {@link #open()}, for a member whose state is on disk: its mark names the members and stands for the front of
+     * the log. A state that contradicts its mark is rebuilt only by {@link #start}.
+     */
+    public OpenNode open(OnDisk state) {
+        return open(Optional.of(state), true);
+    }
+
+    private OpenNode open(Optional<OnDisk> state, boolean trustsMark) {
         try {
-            return Threads.uninterrupted(this::openAll);
+            return Threads.uninterrupted(() -> openAll(state, trustsMark));
         } catch (OutOfMemoryError e) {
             throw OpenNode.withoutMemory(groupName + "-" + id, e);
         }
     }
 
-    private OpenNode openAll() {
+    private OpenNode openAll(Optional<OnDisk> state, boolean trustsMark) {
         final SortedSet<Integer> ids = new TreeSet<>(members.keySet());
         if (!members.containsKey(id) && !MmapStorage.isEmpty(dir)) {
             ids.add(id); // the directory will say where it is
@@ -279,11 +313,16 @@ public final class BalsaNode {
         if (recovers) {
             directory.requireNeedOfRecovery();
         }
+        final Optional<StateMark> mark = trustsMark ? state.flatMap(StateMark::of) : Optional.empty();
         final OpenNode.Preparation preparation =
-            rebuild ? directory.rebuild() : directory.formatIfEmpty(standingOfNew());
+            rebuild ? directory.rebuild(mark) : directory.formatIfEmpty(standingOfNew(), mark);
         final MmapStorage storage = MmapStorage.open(dir, log, groupName, logThread);
         try {
-            final NamedMembers named = NamedMembers.in(storage);
+            final boolean clears = preparation == OpenNode.Preparation.EMPTIED || !trustsMark;
+            if (clears) { // behind the lower standing, so that a voter never lacks what it has acknowledged
+                state.ifPresent(BalsaNode::clear);
+            }
+            final NamedMembers named = NamedMembers.in(storage, clears ? Optional.empty() : mark);
             final SortedMap<Integer, Endpoint> places = named.addTo(members, id);
             if (!places.containsKey(id)) {
                 throw new RaftException("directory " + dir + " does not say where node " + id
@@ -303,6 +342,15 @@ public final class BalsaNode {
                 e.addSuppressed(alsoFailed);
             }
             throw e;
+        }
+    }
+
+    private static void clear(OnDisk state) {
+        try {
+            state.clear();
+        } catch (IOException e) {
+            throw new StorageException("the state on disk cannot be cleared: " + e + "; check its rights and the"
+                + " disk's health, or remove it", e);
         }
     }
 

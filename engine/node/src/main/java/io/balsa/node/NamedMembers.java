@@ -10,19 +10,25 @@ import java.util.TreeMap;
 import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMark;
 
 /**
  * What a directory says of the group's members and of where they are.
  *
- * @param configurations the members' addresses by id, as the newest snapshot and the log say them, oldest first; in a
- *                       directory that was emptied, as it said before. None where the group still goes by the members
- *                       it was founded with
+ * @param configurations the members' addresses by id, as the newest snapshot or mark and the log say them, oldest
+ *                       first; in a directory that was emptied, as it said before. None where the group still goes by
+ *                       the members it was founded with
  */
 record NamedMembers(List<SortedMap<Integer, String>> configurations) {
-    static NamedMembers in(MmapStorage storage) {
+    static NamedMembers in(MmapStorage storage, Optional<StateMark> mark) {
         final List<SortedMap<Integer, String>> configurations = new ArrayList<>();
         final long[] newest = {0};
-        storage.snapshots().newest().flatMap(storage.snapshots()::membersOf).ifPresent(entry -> {
+        final Optional<Snapshot> snapshot = storage.snapshots().newest();
+        final Optional<Membership.Entry> oldest =
+            mark.filter(found -> found.index() >= snapshot.map(Snapshot::index).orElse(0L)).map(StateMark::members)
+                .orElseGet(() -> snapshot.flatMap(storage.snapshots()::membersOf));
+        oldest.ifPresent(entry -> {
             newest[0] = entry.index();
             configurations.add(addresses(entry.membership()));
         });

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 
 /**
@@ -60,10 +61,17 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
      * Formats the directory if it holds nothing.
      *
      * @param standing of the member whose directory it becomes
+     * @param mark     of the member's state on disk
      */
-    OpenNode.Preparation formatIfEmpty(Storage.Standing standing) {
+    OpenNode.Preparation formatIfEmpty(Storage.Standing standing, Optional<StateMark> mark) {
+        mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
         if (!MmapStorage.isEmpty(path)) {
             return OpenNode.Preparation.NONE;
+        }
+        if (mark.isPresent()) {
+            throw new RaftException("directory " + path + " is empty, but the state on disk is that of node " + nodeId
+                + " after entry " + mark.get().index() + "; give the directory that it ran with, or start it with"
+                + " BalsaNode.rebuild(true), or give a new member an empty state");
         }
         MmapStorage.format(path,
             new Storage.Identity(clusterId, nodeId, new SecureRandom().nextLong(), standing).with(durability));
@@ -71,8 +79,8 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
     }
 
     /** Empties the directory if it is damaged, so that the peers fill it again. */
-    OpenNode.Preparation rebuild() {
-        return MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability).isPresent()
+    OpenNode.Preparation rebuild(Optional<StateMark> mark) {
+        return MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability, mark).isPresent()
             ? OpenNode.Preparation.EMPTIED : OpenNode.Preparation.NONE;
     }
 }

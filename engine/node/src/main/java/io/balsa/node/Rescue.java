@@ -60,7 +60,8 @@ public final class Rescue {
      * directory beside {@code file}, and uses no network.
      *
      * @param file    must not exist, and lies outside the survivor's directory
-     * @param machine a new one, as the members were started with; it must implement {@link StateMachine#freeze}
+     * @param machine a new one, as the members were started with; it must implement {@link StateMachine#freeze}. One
+     *                that is {@link io.balsa.raft.spi.OnDisk} gets a copy of the survivor's state, and changes it
      * @throws IllegalStateException without {@link #oldMembersAreStopped}
      * @throws LogCorruptException   when the directory is damaged
      * @throws RaftException         when the survivor runs or holds nothing, the machine throws, or the disk fails

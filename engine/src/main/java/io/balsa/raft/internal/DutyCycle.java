@@ -177,6 +177,10 @@ public final class DutyCycle {
                 parts.snapshots.writeNow(); // only a snapshot lets the log go
             }
             parts.receiver.dropWhatIsOvertaken();
+            if (parts.checkpoints != null) {
+                parts.checkpoints.look(nowNs);
+                parts.snapshots.meetDemand(parts.sender.needsFiles(nowNs));
+            }
             parts.handshakeTimers.readRoundTrips();
             parts.handshakeTimers.lookForSilentPeers(nowNs);
             parts.registrar.look(nowNs);
@@ -228,6 +232,7 @@ public final class DutyCycle {
             try {
                 parts.transport.close();
                 keepCommitted();
+                closeState();
             } finally {
                 parts.storage.close();
             }
@@ -240,6 +245,11 @@ public final class DutyCycle {
         if (failure.isEmpty() && index > 0) {
             parts.storage.keepCommitted(new Storage.Committed(index, core.termAt(index)));
         }
+    }
+
+    /** Waits for the force of a state on disk, and commits that state unless the member has failed. */
+    void closeState() {
+        parts.applier.close(failure.isEmpty());
     }
 
     /** Shows the member as a follower without a leader from now on. */

@@ -58,7 +58,7 @@ public final class NodeRunner<R extends @Nullable Object> {
 
     private static final long STATUS_TIMEOUT_MS = 1_000;
     private static final long STATUS_POLL_NS = 20_000;
-    /** One writes snapshots, one reads them to be sent, one receives them. */
+    /** One writes snapshots, one reads them to be sent, one receives them. Forces of a state share them. */
     private static final int OFF_LOOP_THREADS = 3;
     /** What is under way at the end is answered in less, unless a completion blocks. */
     private static final long ANSWERS_NS = TimeUnit.SECONDS.toNanos(5);
@@ -287,6 +287,7 @@ public final class NodeRunner<R extends @Nullable Object> {
         attempt(parts.transport::close);
         attempt(votes::close);
         attempt(cycle::keepCommitted);
+        attempt(cycle::closeState);
         attempt(parts.storage::close);
         if (answers.thread().getState() == Thread.State.NEW) { // no memory for a thread
             attempt(cycle::answerAll);

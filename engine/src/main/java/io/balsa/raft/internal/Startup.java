@@ -7,6 +7,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.LogTerms;
 import io.balsa.raft.core.Settings;
+import io.balsa.raft.internal.apply.MarkedState;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
@@ -15,6 +16,7 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.Transport;
@@ -60,12 +62,14 @@ final class Startup {
     /**
      * Reads who belongs to the group. Where nothing says so, those do that the node was started with, for ever.
      *
-     * @param leadsToSnapshot whether the log is one that the newest snapshot covers the front of; any other says
-     *                        nothing that counts
+     * @param leadsToSnapshot whether the log is one that the newest snapshot or the mark covers the front of; any other
+     *                        says nothing that counts
      * @throws RaftException when the directory was made for others
      */
-    static Configurations configurations(RaftConfig config, Storage storage, boolean leadsToSnapshot) {
-        final Configurations configurations = storage.snapshots().newest().flatMap(storage.snapshots()::membersOf)
+    static Configurations configurations(RaftConfig config, Storage storage, Optional<StateMark> mark,
+                                         boolean leadsToSnapshot) {
+        final Configurations configurations = mark.map(StateMark::members)
+            .orElseGet(() -> storage.snapshots().newest().flatMap(storage.snapshots()::membersOf))
             .map(entry -> new Configurations(entry.index(), new Members(entry.membership())))
             .orElseGet(() -> new Configurations(0, founders(config, storage.identity())));
         if (leadsToSnapshot) {
@@ -110,9 +114,21 @@ final class Startup {
             identity.standing() == Standing.JOINING, identity.storeId());
     }
 
-    /** Returns how far the recovered log is known to be committed: by its snapshot, or by the last clean stop. */
-    static long commitIndex(Storage storage, LogTerms terms, Optional<Snapshot> newest) {
-        return Math.max(newest.map(Snapshot::index).orElse(0L), storage.committed()
+    /** Returns the mark of a state on disk, unless a snapshot is newer: then that one is restored. */
+    static Optional<StateMark> mark(Storage storage, MarkedState state, long currentTerm) {
+        final long snapshotIndex = storage.snapshots().newest().map(Snapshot::index).orElse(0L);
+        return state.open(currentTerm).filter(mark -> mark.index() >= snapshotIndex);
+    }
+
+    /** Returns the last entry of the state that the node starts from. A mark is a snapshot that is restored already. */
+    static Optional<Storage.Committed> origin(Storage storage, Optional<StateMark> mark) {
+        return mark.map(found -> new Storage.Committed(found.index(), found.term())).or(
+            () -> storage.snapshots().newest().map(found -> new Storage.Committed(found.index(), found.term())));
+    }
+
+    /** Returns how far the recovered log is known to be committed: by its origin, or by the last clean stop. */
+    static long commitIndex(Storage storage, LogTerms terms, Optional<Storage.Committed> origin) {
+        return Math.max(origin.map(Storage.Committed::index).orElse(0L), storage.committed()
             .filter(entry -> terms.holds(entry.index(), entry.term())).map(Storage.Committed::index).orElse(0L));
     }
 
@@ -122,19 +138,21 @@ final class Startup {
 
     /**
      * Reads the terms of the recovered log. It does not lead to the newest snapshot where a crash came between that and
-     * the reset of the log that it called for, which is then to be made up for.
+     * the reset of the log that it called for, which is then to be made up for. A mark may be ahead of the log as well,
+     * since a member applies entries before its own disk has them.
      */
-    static RecoveredLog recoveredLog(RaftLog log, Optional<Snapshot> newest) {
+    static RecoveredLog recoveredLog(RaftLog log, Optional<Storage.Committed> origin, boolean isOnDisk) {
         final LogTerms terms = new LogTerms();
         terms.recoveredBase(log.firstIndex() - 1, log.baseTerm());
         log.recoveredTerms(terms::recovered);
-        final long covered = newest.map(Snapshot::index).orElse(0L);
+        final long covered = origin.map(Storage.Committed::index).orElse(0L);
         if (covered < log.firstIndex() - 1) {
-            throw new LogCorruptException("the log begins with entry " + log.firstIndex() + ", but the newest intact "
-                + "snapshot covers entries up to " + covered + ": those between are lost here; start this node with "
+            throw new LogCorruptException("the log begins with entry " + log.firstIndex() + ", but the "
+                + (isOnDisk ? "state on disk" : "newest intact snapshot") + " covers entries up to " + covered
+                + ": those between are lost here; start this node with "
                 + "BalsaNode.rebuild(true), so that its peers restore them");
         }
         return new RecoveredLog(terms,
-            newest.filter(snapshot -> terms.recoveredSnapshot(snapshot.index(), snapshot.term())).isEmpty());
+            origin.filter(entry -> terms.recoveredSnapshot(entry.index(), entry.term())).isEmpty());
     }
 }

@@ -15,10 +15,12 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Settings;
 import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.apply.Checkpoints;
 import io.balsa.raft.internal.apply.Clocks;
 import io.balsa.raft.internal.apply.ClusterTime;
 import io.balsa.raft.internal.apply.Feeds;
 import io.balsa.raft.internal.apply.Looks;
+import io.balsa.raft.internal.apply.MarkedState;
 import io.balsa.raft.internal.apply.TimedCall;
 import io.balsa.raft.internal.apply.TimedProposals;
 import io.balsa.raft.internal.call.CallMeters;
@@ -62,9 +64,9 @@ import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Transport;
@@ -113,6 +115,8 @@ public final class Wiring<R> {
     final Slots slots;
     final Callers callers;
     final Applier<R> applier;
+    /** Null unless the state is on disk. */
+    final Checkpoints checkpoints;
     /** All three null where the state machine has no sessions. */
     final Submissions submissions;
     final Streams streams;
@@ -144,11 +148,15 @@ public final class Wiring<R> {
             .filter(id -> id != config.nodeId()).toArray();
         final Settings settings = Startup.settings(config, identity, peerIds);
         final boolean recovers = settings.rebuilt() && config.unsafeRecovery();
-        final Optional<Snapshot> newest = storage.snapshots().newest();
-        final Startup.RecoveredLog recovered = Startup.recoveredLog(log, newest);
-        configurations = Startup.configurations(config, storage, recovered.leadsToSnapshot());
+        final Optional<MarkedState> onDisk =
+            stateMachine.onDisk().map(disk -> new MarkedState(stateMachine, disk, identity));
+        final Optional<StateMark> mark = onDisk.flatMap(state -> Startup.mark(storage, state, votes.currentTerm()));
+        final Optional<Storage.Committed> origin = Startup.origin(storage, mark);
+        final Startup.RecoveredLog recovered = Startup.recoveredLog(log, origin, onDisk.isPresent());
+        configurations = Startup.configurations(config, storage, mark, recovered.leadsToSnapshot());
+        onDisk.ifPresent(state -> state.begin(mark));
         if (!recovered.leadsToSnapshot()) {
-            newest.ifPresent(snapshot -> log.reset(snapshot.index(), snapshot.term()));
+            origin.ifPresent(entry -> log.reset(entry.index(), entry.term()));
         }
         final Members members = newestMembers();
 
@@ -171,7 +179,8 @@ public final class Wiring<R> {
 
         // The state machine and its snapshots.
         offLoop = new OffLoop(offLoopExecutor);
-        snapshots = new Snapshots(config, log, storage.snapshots(), offLoop.new Lane(), events);
+        snapshots = new Snapshots(onDisk.isPresent() ? config.withSnapshots(0, config.keepLogBytes()) : config, log,
+            storage.snapshots(), offLoop.new Lane(), events);
         final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;
         stages = applyClock == null ? Stages.withoutClock() : new Stages(applyClock);
         looks = new Looks(config.maxPending());
@@ -181,10 +190,19 @@ public final class Wiring<R> {
             links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
         snapshots.nameMembersBy(configurations);
         applier.takeLevelsFrom(index -> ((Members) configurations.at(index)).level());
-        snapshots.newest().ifPresent(applier::restore);
+        if (mark.isEmpty()) {
+            snapshots.newest().ifPresent(applier::restore);
+        }
+        if (onDisk.isPresent()) {
+            snapshots.writeOnDemand(mark.map(StateMark::index).orElse(0L));
+            checkpoints = new Checkpoints(config.snapshotEveryBytes(), offLoop.new Lane(), snapshots::marked, nowNs);
+            applier.keepOnDisk(onDisk.get(), mark, checkpoints);
+        } else {
+            checkpoints = null;
+        }
 
         // The rules, and what carries out their decisions.
-        final long commitIndex = Startup.commitIndex(storage, recovered.terms(), newest);
+        final long commitIndex = Startup.commitIndex(storage, recovered.terms(), origin);
         applier.commitTo(commitIndex);
         leadership = new PublishedLeadership(config, links, configurations, votes.currentTerm(), commitIndex);
         effects = new NodeEffects(log, votes, links, outbox, config.windowBytes(), applier, checks,

@@ -90,6 +90,13 @@ public interface SnapshotStore {
      */
     Receiving receive(Snapshot snapshot);
 
+    /**
+     * Deletes the snapshots up to this entry, since a durable {@link StateMark} stands for them. Called by the thread
+     * that saves. A store that keeps them only takes more room.
+     */
+    default void discardUpTo(long index) {
+    }
+
     /** A snapshot on its way in. It belongs to the thread that receives. */
     interface Receiving {
         /** How many bytes are there; the next ones are to be written here. */

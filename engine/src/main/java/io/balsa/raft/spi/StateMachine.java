@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it, so it must be
  * empty when the node starts. A machine that offers {@link #freeze} must also {@link #restore}; one that does not keeps
- * the whole log for ever.
+ * the whole log for ever. {@link OnDisk} is for a state that outlives the process.
  *
  * @param <R> the result handed to the caller that proposed the command, on the node where it was proposed
  */
@@ -112,6 +112,11 @@ public interface StateMachine<R extends @Nullable Object> {
     default Optional<String> restoreWithLosses(InputStream state) throws IOException {
         restore(state);
         return Optional.empty();
+    }
+
+    /** Returns this machine if it is {@link OnDisk}. A machine that wraps another one passes this call on. */
+    default Optional<OnDisk> onDisk() {
+        return this instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();
     }
 
     /** The state at one moment, which nothing that is applied later changes. */

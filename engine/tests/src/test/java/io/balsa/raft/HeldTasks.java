@@ -40,6 +40,11 @@ final class HeldTasks implements Executor {
         return next != null;
     }
 
+    /** Removes the next one, for the test to run later or never. */
+    Runnable takeNext() {
+        return waiting.remove();
+    }
+
     int waiting() {
         return waiting.size();
     }

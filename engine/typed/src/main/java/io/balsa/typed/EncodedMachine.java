@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
@@ -148,7 +149,15 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     }
 
     @Override
+    public Optional<OnDisk> onDisk() {
+        return machine instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();
+    }
+
+    @Override
     public Optional<View> freeze() {
+        if (machine instanceof TypedOnDisk<?, ?> streamed) {
+            return Optional.of(streamed.freeze());
+        }
         final S state = machine.snapshot();
         final boolean isExact = level >= Levels.EXACT_RECORDS;
         return Optional.of(out -> {
@@ -177,11 +186,19 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     @Override
     public void restore(InputStream state) throws IOException {
-        machine.restore(codecs.states.read(state));
+        if (machine instanceof TypedOnDisk<?, ?> streamed) {
+            streamed.restore(state);
+        } else {
+            machine.restore(codecs.states.read(state));
+        }
     }
 
     @Override
     public Optional<String> restoreWithLosses(InputStream state) throws IOException {
+        if (machine instanceof TypedOnDisk) {
+            restore(state);
+            return Optional.empty();
+        }
         final PushbackInputStream in = new PushbackInputStream(state);
         final List<String> losses = codecs.states.lossesOf(in);
         restore(in);

@@ -223,6 +223,22 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         }
     }
 
+    @Override
+    public void discardUpTo(long index) {
+        synchronized (saving) { // so that the end of the store waits for it
+            synchronized (keeping) {
+                requireOpen();
+                final List<Kept> all = kept;
+                newest = newest.filter(snapshot -> snapshot.index() > index);
+                kept = all.stream().filter(one -> one.snapshot.index() > index).toList();
+                for (final Kept old : all.subList(0, all.size() - kept.size())) {
+                    closeQuietly(old);
+                    deleteQuietly(old.file);
+                }
+            }
+        }
+    }
+
     /** What cannot be deleted takes space, and no more: the next start tries again. */
     void deleteQuietly(Path file) {
         try {

@@ -18,6 +18,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Timed;
 
 /**
@@ -51,6 +52,10 @@ public final class Applier<R> {
     private Proposals<R> proposals;
     /** Null where the state machine has no sessions. */
     private Submissions submissions;
+    /** Null unless the state is on disk. */
+    private Checkpoints checkpoints;
+    /** Stays set after a call that failed, which may have left half a command in the state. */
+    private boolean isInCall;
     private LongToIntFunction levelAt = index -> Levels.FIRST;
     private long commitIndex;
     private long appliedIndex;
@@ -96,6 +101,18 @@ public final class Applier<R> {
     /** Names the source of the group's level as of an index. */
     public void takeLevelsFrom(LongToIntFunction levels) {
         levelAt = levels;
+    }
+
+    /** Goes on from this mark of a state on disk, and has the state committed from now on. Needs the levels. */
+    public void keepOnDisk(MarkedState state, Optional<StateMark> mark, Checkpoints schedule) {
+        call.marked = state;
+        checkpoints = schedule;
+        mark.ifPresent(found -> {
+            appliedIndex = found.index();
+            appliedTerm = found.term();
+            call.level = levelAt.applyAsInt(appliedIndex);
+            checkIndex = checks.nextAfter(appliedIndex);
+        });
     }
 
     public void commitTo(long index) {
@@ -167,7 +184,11 @@ public final class Applier<R> {
     }
 
     private boolean hasWork() {
-        return appliedIndex < commitIndex || snapshots.isDue() || looks.areWaiting();
+        if (checkpoints != null && toRestore != null) { // it clears what a force or a view still uses
+            return !checkpoints.isForcing() && !snapshots.isWriting();
+        }
+        return appliedIndex < commitIndex || snapshots.isDue() || looks.areWaiting()
+            || (checkpoints != null && checkpoints.isDue());
     }
 
     /** Returns false when the loop is gone: then this was the last it may do. */
@@ -177,7 +198,12 @@ public final class Applier<R> {
             call.level = levelAt.applyAsInt(toRestore.index());
             return runCall();
         }
-        if (snapshots.isDue()) {
+        final boolean freezes = snapshots.isDue();
+        if (checkpoints != null && (checkpoints.isDue() || (freezes && checkpoints.hasChanges()))) {
+            call.prepareCheckpoint(appliedIndex, appliedTerm, snapshots.namedMembersAt(appliedIndex));
+            return runCall();
+        }
+        if (freezes) {
             call.prepareFreeze(appliedIndex, appliedTerm);
             return runCall();
         }
@@ -206,6 +232,7 @@ public final class Applier<R> {
     }
 
     private boolean runCall() {
+        isInCall = true;
         baton.enter();
         call.run(entries);
         if (!baton.keeps()) {
@@ -227,7 +254,12 @@ public final class Applier<R> {
             case FREEZE -> finishFreeze();
             case RESTORE -> finishRestore();
             case LOOK -> finishLook();
+            case CHECKPOINT -> {
+                finishCheckpoint();
+                checkpoints.forceNext();
+            }
         }
+        isInCall = false;
     }
 
     private void finishApply() {
@@ -256,6 +288,34 @@ public final class Applier<R> {
         appliedIndex = index;
         appliedTerm = entries.term();
         snapshots.applied(ENTRY_BYTES + entries.length());
+        if (checkpoints != null) {
+            checkpoints.applied(ENTRY_BYTES + entries.length());
+        }
+    }
+
+    private void finishCheckpoint() {
+        if (call.failure != null) {
+            throw new RaftException("the state after entry " + call.index + " could not be committed ("
+                + Stop.oneLine(call.failure) + "): this node stops, and goes on from its last checkpoint at the next"
+                + " start; check the disk's space and health", call.failure);
+        }
+        checkpoints.committed(call.index, call.force);
+    }
+
+    /**
+     * Ends the use of a state on disk, on the calling thread: waits for its force, and after a clean run commits and
+     * forces it once more, so that the next start replays nothing.
+     */
+    public void close(boolean isClean) {
+        if (checkpoints == null || !checkpoints.stop() || !isClean || isInCall || toRestore != null) {
+            return;
+        }
+        if (checkpoints.hasChanges()) {
+            call.prepareCheckpoint(appliedIndex, appliedTerm, snapshots.namedMembersAt(appliedIndex));
+            call.run(entries);
+            finishCheckpoint();
+        }
+        checkpoints.forceLast();
     }
 
     private void finishFreeze() {
@@ -292,6 +352,9 @@ public final class Applier<R> {
         appliedIndex = call.index;
         appliedTerm = call.term;
         checkIndex = checks.nextAfter(appliedIndex);
+        if (checkpoints != null) {
+            checkpoints.restored();
+        }
         if (submissions != null) {
             submissions.restored();
         }

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.apply;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -13,6 +14,8 @@ import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
@@ -24,7 +27,7 @@ import io.balsa.raft.spi.StateMachine;
  */
 public class ApplyCall<R> {
     /** What the state machine is called for. */
-    public enum Kind { APPLY, FREEZE, RESTORE, LOOK }
+    public enum Kind { APPLY, FREEZE, RESTORE, LOOK, CHECKPOINT }
 
     private static final System.Logger LOGGER = GuardedLogger.of(StateMachine.class);
 
@@ -45,6 +48,9 @@ public class ApplyCall<R> {
     long startedNs;
     SnapshotStore.Snapshot snapshot;
     Look<?> look;
+    /** Null unless the state is on disk. */
+    MarkedState marked;
+    private Optional<Membership.Entry> members = Optional.empty();
 
     R reply;
     /** Null unless the entry was a session's. */
@@ -52,6 +58,7 @@ public class ApplyCall<R> {
     long stateHash;
     boolean contradictsSnapshot;
     Optional<StateMachine.View> view = Optional.empty();
+    OnDisk.Force force;
     Throwable failure;
     /** Identifies the command of an entry that failed; empty for other entries. */
     String failedCommand = "";
@@ -80,6 +87,15 @@ public class ApplyCall<R> {
         kind = Kind.FREEZE;
         index = appliedIndex;
         term = appliedTerm;
+        failure = null;
+        startedNs = clock.getAsLong();
+    }
+
+    void prepareCheckpoint(long appliedIndex, long appliedTerm, Optional<Membership.Entry> itsMembers) {
+        kind = Kind.CHECKPOINT;
+        index = appliedIndex;
+        term = appliedTerm;
+        members = itsMembers;
         failure = null;
         startedNs = clock.getAsLong();
     }
@@ -129,6 +145,8 @@ public class ApplyCall<R> {
                     seeState();
                 }
                 case LOOK -> look.run();
+                case CHECKPOINT -> force = Objects.requireNonNull(marked.checkpoint(index, term, level, members),
+                    "checkpoint returned no force");
             }
         } catch (Throwable e) {
             failure = e;
@@ -141,6 +159,9 @@ public class ApplyCall<R> {
     private void restore() throws IOException {
         final Optional<String> losses;
         try (InputStream state = snapshots.open(snapshot)) {
+            if (marked != null) {
+                marked.clear();
+            }
             losses = stateMachine.restoreWithLosses(StateStreams.reading(state));
         }
         stateHash = digests.compared(level);

@@ -14,6 +14,7 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
@@ -188,6 +189,19 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.freeze().map(state -> new WithSessions(header, hasSessions, state));
     }
 
+    /** Writes the sessions alone, as they begin a snapshot. */
+    public void writeSessions(OutputStream out) throws IOException {
+        if (!table.isEmpty()) {
+            out.write(MARK);
+            table.freeze().writeTo(out);
+        }
+    }
+
+    @Override
+    public Optional<OnDisk> onDisk() {
+        return machine.onDisk();
+    }
+
     private record WithSessions(View header, boolean hasSessions, View state) implements View {
         @Override
         public void writeTo(OutputStream out) throws IOException {
@@ -223,7 +237,7 @@ public class SessionMachine<R> implements StateMachine<R> {
     }
 
     /** Returns the rest of the snapshot, which is the machine's. */
-    private InputStream restoreSessions(InputStream state) throws IOException {
+    public InputStream restoreSessions(InputStream state) throws IOException {
         final PushbackInputStream in = new PushbackInputStream(state, MARK.length);
         final byte[] first = in.readNBytes(MARK.length);
         if (Arrays.equals(first, MARK)) {

@@ -129,7 +129,7 @@ public final class SnapshotSender implements Rows.Table {
         if (failedNs[row] != NEVER && nowNs - failedNs[row] < silenceNs) {
             return false;
         }
-        final Optional<Snapshot> snapshot = snapshots.toSend();
+        final Optional<Snapshot> snapshot = snapshots.toSend(!links.isSilent(row, silenceNs, nowNs));
         if (snapshot.isEmpty()) {
             return false;
         }
@@ -155,6 +155,17 @@ public final class SnapshotSender implements Rows.Table {
             transfer.next += length;
             transfer.pacedNs += length * 1_000_000_000L / bytesPerSecond;
         }
+    }
+
+    /** Whether a follower reads its snapshot, or could still go on with it. */
+    public boolean needsFiles(long nowNs) {
+        for (final Transfer transfer : transfers) {
+            if (transfer != null
+                && (nowNs - transfer.heardNs < silenceNs || transfer.snapshot.index() >= log.firstIndex() - 1)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** When the pace lets a transfer go on that waits for it now. */

@@ -28,6 +28,8 @@ import io.balsa.raft.spi.StorageException;
  * once where somebody asked for it, and otherwise in this member's {@link WritingTurn}.
  *
  * <p>A follower that is sent a snapshot needs the log behind it next. {@link HeldLog} keeps it.
+ *
+ * <p>Where the state is on disk, the log goes up to its forced mark, and snapshots are written {@link OnDemand} only.
  */
 public final class Snapshots {
     private final RaftConfig config;
@@ -43,6 +45,10 @@ public final class Snapshots {
 
     /** The state that waits for its turn; null if there is none. */
     private Frozen waiting;
+    /** Null unless the state is on disk. */
+    private OnDemand onDemand;
+    /** Of the newest forced mark. */
+    private long markIndex;
     private Optional<Snapshot> newest;
     private long bytesSinceNewest;
     private long bytesWhenFrozen;
@@ -80,6 +86,55 @@ public final class Snapshots {
     /** From here on a snapshot says who belonged to the group by these. */
     public void nameMembersBy(Configurations newestFirst) {
         configurations = Optional.of(newestFirst);
+    }
+
+    /** From here on marks stand for the log, beginning with a forced one at this index, or 0. */
+    public void writeOnDemand(long forcedIndex) {
+        onDemand = new OnDemand(config.electionTimeout().toNanos());
+        marked(forcedIndex);
+    }
+
+    /** The state on disk is durable up to this entry. */
+    public void marked(long index) {
+        markIndex = index;
+        compactionIsDue = true;
+    }
+
+    /** Returns the members as of an applied entry, unless the group still goes by its founders. */
+    public Optional<Membership.Entry> namedMembersAt(long index) {
+        return membersAt(index).filter(entry -> entry.membership().level() >= Levels.MEMBERS);
+    }
+
+    private Optional<Membership.Entry> membersAt(long index) {
+        return configurations
+            .map(all -> new Membership.Entry(all.indexAt(index), ((Members) all.at(index)).membership()));
+    }
+
+    /** Whether a view of the state is being written. */
+    public boolean isWriting() {
+        return writing;
+    }
+
+    /**
+     * Asks for the file that a follower lacks, and deletes those that a forced mark covers and that are unused. Called
+     * once in a heartbeat interval, where the state is on disk.
+     *
+     * @param areSent whether a transfer uses a file
+     */
+    public void meetDemand(boolean areSent) {
+        freezeIsWanted |= onDemand.look();
+        if (newest.isEmpty() || writing || areSent || onDemand.keepsFiles()) {
+            return;
+        }
+        final long index = newest.get().index();
+        if (index <= markIndex) {
+            newest = Optional.empty();
+            lane.run(() -> {
+                store.discardUpTo(index);
+                return index;
+            }, discarded -> {}, cause -> tell("the snapshot up to entry " + index + " is not needed any more, and"
+                + " cannot be deleted: " + cause.getMessage()));
+        }
     }
 
     /** Writes the members as of the frozen entry, in the form that all of them can read. */
@@ -125,6 +180,9 @@ public final class Snapshots {
     /** Begins a cycle: takes the requests, and has a frozen state written when its turn has come. */
     public void look(long nowNs) {
         turn.at(nowNs);
+        if (onDemand != null) {
+            onDemand.at(nowNs);
+        }
         lookAtRequests();
         if (waiting != null && (turn.hasCome(bytesSinceNewest - bytesWhenFrozen) || !waiting.view.canWait())) {
             writeNow();
@@ -170,11 +228,25 @@ public final class Snapshots {
     /**
      * Returns the snapshot with which a transfer begins, or nothing while this member makes up for its later turn. A
      * former leader may have sent a part of that one, and the follower goes on only with the same file.
+     *
+     * @param answers whether the follower is alive; the core asks for dead ones too
      */
-    Optional<Snapshot> toSend() {
+    Optional<Snapshot> toSend(boolean answers) {
+        if (onDemand != null) {
+            return answers ? demand() : Optional.empty();
+        }
         writeNow();
         // A leader whose log has lost its front has a snapshot that stands for it.
         return writing && turn.isWorthWaitingFor() ? Optional.empty() : Optional.of(newest.orElseThrow());
+    }
+
+    /** Returns a snapshot that the log continues, or has one written. */
+    private Optional<Snapshot> demand() {
+        final Optional<Snapshot> usable = newest.filter(snapshot -> snapshot.index() >= log.firstIndex() - 1);
+        if (usable.isEmpty() && !writing) {
+            onDemand.onMissing();
+        }
+        return usable;
     }
 
     /**
@@ -202,8 +274,12 @@ public final class Snapshots {
     /** The state after entry {@code index} is frozen: has it written. */
     public void frozen(long index, long term, long stateHash, Optional<StateMachine.View> view) {
         // A second attempt is at an entry of its own, and waiting may be what used up the heap.
-        final boolean isUrgent = requests.serve() || freezeIsWanted || failure.isPresent();
+        final boolean isRequested = requests.serve();
+        final boolean isUrgent = isRequested || freezeIsWanted || failure.isPresent();
         freezeIsWanted = false;
+        if (onDemand != null) {
+            onDemand.onFrozen(index, isRequested);
+        }
         if (view.isEmpty()) {
             dueAtBytes = Long.MAX_VALUE;
             requests.refuse("this state machine offers no view of its state to be written; implement freeze and"
@@ -218,8 +294,7 @@ public final class Snapshots {
             // After a late freeze the next is due at the same entry as the other members' again.
             bytesSinceDue = isUrgent ? 0 : bytesSinceDue;
             bytesWhenFrozen = bytesSinceNewest - bytesSinceDue;
-            final Optional<Membership.Entry> members = configurations
-                .map(all -> new Membership.Entry(all.indexAt(index), ((Members) all.at(index)).membership()));
+            final Optional<Membership.Entry> members = membersAt(index);
             waiting = new Frozen(index, term, stateHash, view.get(), members);
             final SortedSet<Integer> ids = idsOf(members);
             turn.onFrozen(isUrgent ? 0 : ids.headSet(config.nodeId()).size(), Math.max(1, ids.size()));
@@ -227,10 +302,20 @@ public final class Snapshots {
                 writeNow();
             }
         }
+        if (!writing) {
+            ended(view.isPresent());
+        }
+    }
+
+    private void ended(boolean hasFile) {
+        writing = false;
+        if (onDemand != null) {
+            onDemand.onEnded(hasFile);
+        }
     }
 
     private void saved(Snapshot snapshot) {
-        writing = false;
+        ended(true);
         taken++;
         turn.onWritten(events.snapshotAgeNs());
         events.snapshotTaken(snapshot);
@@ -244,7 +329,7 @@ public final class Snapshots {
 
     /** The log is whole, so nothing is lost; the next attempt waits until it has grown by some more. */
     private void notSaved(Throwable cause) {
-        writing = false;
+        ended(false);
         final boolean noMemory = cause instanceof OutOfMemoryError;
         if (!noMemory && !(cause instanceof StorageException)) {
             throw new RaftException("the state could not be written (" + cause + "): this node stops, since its "
@@ -293,9 +378,9 @@ public final class Snapshots {
     }
 
     /**
-     * Lets the log go up to the newest snapshot, or the one that some follower needs it from. Not before it has made
-     * durable itself what it is to drop: what is committed, and applied, may be on the disks of the others alone so
-     * far.
+     * Lets the log go up to the newest snapshot or forced mark, or the snapshot that some follower needs it from. Not
+     * before it has made durable itself what it is to drop: what is committed, and applied, may be on the disks of the
+     * others alone so far.
      *
      * @param durableIndex how far the log has come
      */
@@ -303,11 +388,13 @@ public final class Snapshots {
         if (!compactionIsDue) {
             return;
         }
-        final long index = Math.min(newest.orElseThrow().index(), held.lowestIndex());
+        final long covered = Math.max(markIndex, newest.isPresent() ? newest.get().index() : 0);
+        final long needed = Math.min(held.lowestIndex(), onDemand == null ? Long.MAX_VALUE : onDemand.heldIndex());
+        final long index = Math.min(covered, needed);
         if (index > compactedTo && index <= durableIndex && log.compact(index, config.keepLogBytes())) {
             compactedTo = index;
         }
-        compactionIsDue = compactedTo < newest.orElseThrow().index();
+        compactionIsDue = compactedTo < covered;
     }
 
     /** Something about snapshots that an operator should hear of, though the node goes on. */

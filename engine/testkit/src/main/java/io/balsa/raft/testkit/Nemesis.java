@@ -223,8 +223,13 @@ final class Nemesis<R> {
 
     private void damageDisk(SimNode<R> node) {
         if (mayLose(node) && !node.disk().isDamaged()) {
-            node.crash("crashes, and a bit of its disk flips");
-            node.disk().damage();
+            if (cluster.hasStateOnDisk() && random.nextInt(4) != 0) {
+                node.crash("crashes, and its state on disk is wiped");
+                node.disk().wipeState();
+            } else {
+                node.crash("crashes, and a bit of its disk flips");
+                node.disk().damage();
+            }
         }
     }
 

@@ -69,6 +69,19 @@ final class ProcessSnapshots implements SnapshotStore {
     }
 
     @Override
+    public void discardUpTo(long index) {
+        call(() -> {
+            final long covered = disk.coveredIndex();
+            disk.snapshots().discardUpTo(index);
+            if (disk.coveredIndex() < covered) {
+                disk.observer().onViolation("State on disk: n" + disk.nodeId() + " deletes its snapshot of entry "
+                    + covered + ", and its forced mark stands for entries up to " + disk.coveredIndex());
+            }
+            return index;
+        });
+    }
+
+    @Override
     public Receiving receive(Snapshot snapshot) {
         final Receiving incoming = writing(() -> disk.snapshots().receive(snapshot));
         return new Receiving() {

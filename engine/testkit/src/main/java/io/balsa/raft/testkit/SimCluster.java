@@ -279,6 +279,11 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     @Override
+    public boolean hasStateOnDisk() {
+        return simulation.features().contains(Simulation.Feature.STATE_ON_DISK);
+    }
+
+    @Override
     public boolean mayDie(SimNode<R> node) {
         return nemesis.mayDie(node);
     }

@@ -44,6 +44,11 @@ public final class SimDisk implements CommittedLog.Disk {
         default void onSnapshot(int node, SnapshotStore.Snapshot snapshot) {
         }
 
+        /** A node has broken a rule in a task beside its loop, whose failure it would swallow. */
+        default void onViolation(String what) {
+            throw new Violation(what);
+        }
+
         /** A force has ended well; {@code last} is the last entry on the disk now, or null. */
         default void onForced(int node, LogEntry last) {
         }
@@ -74,6 +79,9 @@ public final class SimDisk implements CommittedLog.Disk {
     /** What was on the disk before it was lost. */
     private LogImage lost = new LogImage();
     private final SimSnapshots snapshots = new SimSnapshots();
+    private final SimState state = new SimState();
+    /** The state was wiped, and nothing else stands for the front of the log. */
+    private boolean lacksState;
     private final LogImage snapshotImage = new LogImage();
     private SnapshotStore.Snapshot imagedSnapshot;
     private Faults.Disk faults;
@@ -216,9 +224,34 @@ public final class SimDisk implements CommittedLog.Disk {
         return known == null ? new LogEntry(index, term) : known;
     }
 
-    /** Whether a durable snapshot stands for the log's entries up to this index. */
+    /** The disk of its state machine, where that has one. */
+    SimState state() {
+        return state;
+    }
+
+    /** Returns the newest snapshot, or the forced mark if that is newer. */
+    private Optional<SnapshotStore.Snapshot> covering() {
+        final Optional<SnapshotStore.Snapshot> file = snapshots.newest();
+        return state.forced().filter(mark -> file.isEmpty() || mark.index() > file.get().index()).or(() -> file);
+    }
+
+    /** Returns the last entry that a durable snapshot or a forced mark stands for. */
+    long coveredIndex() {
+        return covering().map(SnapshotStore.Snapshot::index).orElse(0L);
+    }
+
+    /** The state of a process that is down is wiped, and its log stays. */
+    void wipeState() {
+        if (isVoter()) {
+            lost = surviving().copy();
+        }
+        state.clear();
+        lacksState = image.firstIndex() - 1 > coveredIndex();
+    }
+
+    /** Whether a durable snapshot or a forced mark stands for the log's entries up to this index. */
     boolean standsFor(long index, LogImage log) {
-        return snapshots.newest().filter(snapshot -> snapshot.index() >= index
+        return covering().filter(snapshot -> snapshot.index() >= index
             && (snapshot.index() > log.lastIndex() || log.get(snapshot.index()).term() == snapshot.term()
                 || snapshotImage().holds(log.get(index)))) // one that has just arrived may differ further on
             .isPresent();
@@ -232,7 +265,7 @@ public final class SimDisk implements CommittedLog.Disk {
 
     /** The entries that the newest snapshot stands for. */
     private LogImage snapshotImage() {
-        final SnapshotStore.Snapshot newest = snapshots.newest().orElse(null);
+        final SnapshotStore.Snapshot newest = covering().orElse(null);
         if (newest != imagedSnapshot) {
             imagedSnapshot = newest;
             snapshotImage.clear();
@@ -283,7 +316,7 @@ public final class SimDisk implements CommittedLog.Disk {
     }
 
     boolean isDamaged() {
-        return damaged;
+        return damaged || lacksState;
     }
 
     /** The disk of a process that is down is replaced by an empty one, which nobody bootstraps: it is no voter's. */
@@ -343,6 +376,7 @@ public final class SimDisk implements CommittedLog.Disk {
         other.putBack(new Copy(image, currentTerm, votedFor, boots, standing));
         other.image.compactTo(image.firstIndex());
         other.snapshots.copyFrom(snapshots);
+        other.state.copyFrom(state);
         other.committed = committed;
         other.storeId = storeId;
         other.namedStoreId = namedStoreId;
@@ -380,7 +414,9 @@ public final class SimDisk implements CommittedLog.Disk {
         }
         image.clear();
         snapshots.clear();
+        state.clear();
         damaged = false;
+        lacksState = false;
     }
 
     private void loseVotes() {
@@ -395,6 +431,7 @@ public final class SimDisk implements CommittedLog.Disk {
         final int unforced = openLog.unforced();
         final boolean torn = random.nextDouble() < faults.torn();
         openLog.crash(torn ? random.nextInt(unforced + 1) : 0);
+        state.crash(random);
         snapshots.endsProcess();
         openLog = null;
     }

@@ -7,6 +7,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.StorageException;
+import io.balsa.raft.testkit.checks.Violation;
 import io.balsa.raft.testkit.page.Recording.Note;
 
 /** One server of the group: its disk, its clock, and its present process if it runs. */
@@ -116,6 +117,12 @@ final class SimNode<R> {
                 process = new SimProcess<>(world, this, lives, world.newRandom());
             } catch (LogCorruptException damaged) {
                 world.note(id, "refuses to start: ", damaged.getMessage());
+                if (disk.openLog() != null) { // the disk opened, and the node refused what it holds
+                    giveUpStart();
+                    if (!disk.isDamaged()) {
+                        throw new Violation("n" + id + " refuses a sound disk: " + damaged.getMessage(), damaged);
+                    }
+                }
                 world.story().onCorrupt(this);
                 return;
             } catch (KillSwitch.Killed killed) {
@@ -125,14 +132,18 @@ final class SimNode<R> {
                 return;
             } catch (StorageException failed) { // whoever starts a node closes what it would have owned
                 world.note(id, "does not start: ", failed.getMessage());
-                world.network().disconnect(id);
-                disk.openLog().close();
-                disk.closed();
+                giveUpStart();
                 world.story().onDown(this);
                 return;
             }
             process.tick();
         }
+    }
+
+    private void giveUpStart() {
+        world.network().disconnect(id);
+        disk.openLog().close();
+        disk.closed();
     }
 
     /** Power off: what was not forced is lost. */

@@ -9,7 +9,8 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.OnDisk;
+import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
@@ -52,7 +53,7 @@ final class SimProcess<R> implements StateMachine<R> {
         this.node = node;
         this.life = life;
         this.killSwitch = new KillSwitch(() -> world.story().mayDie(node));
-        this.machine = world.newMachine(node.id());
+        this.machine = world.newMachine(node.disk(), killSwitch);
         this.progress = new NodeProgress(node.id(), node.disk());
         final Storage storage = node.disk().open(killSwitch, this::wake, this::hold);
         this.log = node.disk().openLog();
@@ -62,6 +63,10 @@ final class SimProcess<R> implements StateMachine<R> {
             world.story().wrap(machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this),
             this::runOffLoop, random, node.clock());
         this.status = agent.status();
+        lastApplied = status.appliedIndex();
+        if (lastApplied > 0) { // by its mark
+            world.afterRestore(node, lastApplied, stateHash());
+        }
     }
 
     /** Runs a duty cycle now and again and again. */
@@ -187,16 +192,15 @@ final class SimProcess<R> implements StateMachine<R> {
 
     /** What a log has dropped must be found elsewhere on this very disk. */
     private void requireSnapshotBefore(long firstIndex) {
-        final Optional<SnapshotStore.Snapshot> newest = node.disk().snapshots().newest();
-        final long covered = newest.isPresent() ? newest.get().index() : 0;
+        final long covered = node.disk().coveredIndex();
         if (firstIndex - 1 > covered) {
-            throw new Violation("n" + node.id() + "'s log begins at " + firstIndex + ", its newest snapshot stands for "
-                + "entries up to " + covered);
+            throw new Violation("n" + node.id() + "'s log begins at " + firstIndex + ", its newest snapshot or forced "
+                + "mark stands for entries up to " + covered);
         }
     }
 
     private void stopAfter(StorageException failed) {
-        if (!world.story().mayFail(node)) {
+        if (!world.story().mayFail(node) && !node.disk().state().hasFailed()) {
             throw new Violation("n" + node.id() + " stops for no reason: " + failed, failed);
         }
         node.stop("stops: " + failed.getMessage());
@@ -216,6 +220,14 @@ final class SimProcess<R> implements StateMachine<R> {
             // it was armed and dies while closing
             node.crash("is killed while closing");
             return;
+        } catch (RaftException failed) { // at the last checkpoint of a state on disk
+            if (killSwitch.fired()) {
+                node.crash("is killed at its last checkpoint");
+                return;
+            }
+            if (!node.disk().state().hasFailed()) {
+                throw new Violation("n" + node.id() + " cannot close: " + failed, failed);
+            }
         }
         gone = true;
         if (outstanding != 0) {
@@ -275,6 +287,11 @@ final class SimProcess<R> implements StateMachine<R> {
     @Override
     public Optional<View> freeze() {
         return machine.freeze();
+    }
+
+    @Override
+    public Optional<OnDisk> onDisk() {
+        return machine.onDisk();
     }
 
     @Override

@@ -136,6 +136,11 @@ public final class SimSnapshots implements SnapshotStore {
         }
     }
 
+    @Override
+    public synchronized void discardUpTo(long index) {
+        stored.removeIf(one -> one.snapshot.index() <= index);
+    }
+
     /** From now on this snapshot's place on the disk cannot be read. */
     public synchronized void failReads(Snapshot lost) {
         unreadable = stored.stream().filter(one -> one.snapshot.equals(lost)).findFirst().orElseThrow();

@@ -80,6 +80,11 @@ final class SimWorld<R> {
             return machine;
         }
 
+        /** Whether the machines keep their states on disks of their own. */
+        default boolean hasStateOnDisk() {
+            return false;
+        }
+
         /** Whether the digests of snapshots cover sessions, beside the state that the checks watch. */
         default boolean hasSessions() {
             return false;
@@ -421,6 +426,11 @@ final class SimWorld<R> {
         }
 
         @Override
+        public void onViolation(String what) {
+            guarded(() -> SimDisk.Observer.super.onViolation(what));
+        }
+
+        @Override
         public void onForced(int node, LogEntry last) {
             note(node, "forced up to ", last);
         }
@@ -471,10 +481,11 @@ final class SimWorld<R> {
         return fingerprint;
     }
 
-    StateMachine<R> newMachine(int node) {
-        final StateMachine<R> machine = machineOf.apply(node);
+    /** Makes the machine of a process that starts on this disk. */
+    StateMachine<R> newMachine(SimDisk disk, KillSwitch killSwitch) {
+        final StateMachine<R> machine = machineOf.apply(disk.nodeId());
         hasHashVersion |= machine.stateHashVersion() > 0;
-        return machine;
+        return story.hasStateOnDisk() ? MachineOnDisk.of(machine, disk, killSwitch) : machine;
     }
 
     RandomGenerator newRandom() {

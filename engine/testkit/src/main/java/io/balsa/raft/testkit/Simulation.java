@@ -47,7 +47,12 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         /** Consumers of the feed, whose batches must equal the calls of the state machines. */
         FEED,
         /** Leases and priorities, with half of the reads by lease: see {@link Simulation#withLeases}. */
-        LEASES
+        LEASES,
+        /**
+         * A machine that lives in memory runs as one that is {@link io.balsa.raft.spi.OnDisk}: each checkpoint stores
+         * what its view writes on a disk of its own, which loses unforced checkpoints, fails, and may be wiped alone.
+         */
+        STATE_ON_DISK
     }
 
     public Simulation {

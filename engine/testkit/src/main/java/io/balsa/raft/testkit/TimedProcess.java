@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
+import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
@@ -48,6 +49,11 @@ final class TimedProcess<R> implements StateMachine<R>, Timed {
     @Override
     public Optional<View> freeze() {
         return process.freeze();
+    }
+
+    @Override
+    public Optional<OnDisk> onDisk() {
+        return process.onDisk();
     }
 
     @Override

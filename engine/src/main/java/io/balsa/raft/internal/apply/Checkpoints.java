@@ -1,0 +1,153 @@
+package io.balsa.raft.internal.apply;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+
+import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.spi.OnDisk;
+import io.balsa.raft.spi.StorageException;
+
+/** Decides when a state on disk is committed, and runs its forces beside the loop. Belongs to the loop. */
+public final class Checkpoints {
+    /** Bounds the open transaction, and what a restart replays. */
+    private static final long MOST_BYTES = 16 << 20;
+    private static final long MOST_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final long everyBytes;
+    private final OffLoop.Lane lane;
+    private final LongConsumer onForced;
+    /** Held during a force, so that the program may close its database once the node has ended. */
+    private final ReentrantLock disk = new ReentrantLock();
+    /** Guarded by {@link #disk}. A force after a failed one could report pages as durable that the kernel dropped. */
+    private boolean mayForce = true;
+
+    /** Of the entries applied since the last checkpoint. */
+    private long bytes;
+    private long lookedNs;
+    private long unchangedNs;
+    private boolean isOverdue;
+    private boolean isForcing;
+    /** The newest checkpoint whose force has not begun; null if there is none. */
+    private Unforced waiting;
+    private Unforced newest;
+
+    private record Unforced(long index, OnDisk.Force force) {
+    }
+
+    /**
+     * @param snapshotEveryBytes makes checkpoints more frequent, if it is below 16 MiB and not 0
+     * @param onForced           is told the index of each mark that has become durable
+     */
+    public Checkpoints(long snapshotEveryBytes, OffLoop.Lane lane, LongConsumer onForced, long nowNs) {
+        everyBytes = snapshotEveryBytes == 0 ? MOST_BYTES : Math.min(snapshotEveryBytes, MOST_BYTES);
+        this.lane = lane;
+        this.onForced = onForced;
+        lookedNs = nowNs;
+        unchangedNs = nowNs;
+    }
+
+    void applied(int entryBytes) {
+        bytes += entryBytes;
+    }
+
+    /** The state was restored, and has no mark. */
+    void restored() {
+        bytes = everyBytes;
+    }
+
+    /** Lets changes age; called once in a heartbeat interval. */
+    public void look(long nowNs) {
+        lookedNs = nowNs;
+        if (!hasChanges()) {
+            unchangedNs = nowNs;
+        }
+        isOverdue = nowNs - unchangedNs >= MOST_NS;
+    }
+
+    boolean hasChanges() {
+        return bytes > 0;
+    }
+
+    boolean isDue() {
+        return bytes >= everyBytes || isOverdue;
+    }
+
+    boolean isForcing() {
+        return isForcing;
+    }
+
+    /** The state after this entry is committed. Its force takes the place of one that still waits. */
+    void committed(long index, OnDisk.Force force) {
+        bytes = 0;
+        unchangedNs = lookedNs;
+        isOverdue = false;
+        waiting = new Unforced(index, force);
+        newest = waiting;
+    }
+
+    void forceNext() {
+        if (isForcing || waiting == null) {
+            return;
+        }
+        final Unforced next = waiting;
+        waiting = null;
+        isForcing = true;
+        lane.run(() -> force(next), isDurable -> {
+            isForcing = false;
+            if (isDurable) {
+                onForced.accept(next.index);
+            }
+            forceNext();
+        }, cause -> {
+            throw failure(next, cause);
+        });
+    }
+
+    /** Returns false if it was left out. Any thread. */
+    private boolean force(Unforced checkpoint) throws IOException {
+        disk.lock();
+        try {
+            if (!mayForce) {
+                return false;
+            }
+            mayForce = false;
+            checkpoint.force.run();
+            mayForce = true;
+            return true;
+        } finally {
+            disk.unlock();
+        }
+    }
+
+    /** Waits for a running force and lets no other begin. Returns whether all forces have succeeded. */
+    boolean stop() {
+        disk.lock();
+        try {
+            final boolean wasSound = mayForce;
+            mayForce = false;
+            return wasSound;
+        } finally {
+            disk.unlock();
+        }
+    }
+
+    /** Forces the newest checkpoint on the calling thread, unless that was done. Follows a sound {@link #stop}. */
+    void forceLast() {
+        if (isForcing || waiting != null) {
+            try {
+                newest.force.run();
+            } catch (IOException e) {
+                throw failure(newest, e);
+            }
+        }
+    }
+
+    private static StorageException failure(Unforced checkpoint, Throwable cause) {
+        return new StorageException("the state after entry " + checkpoint.index + " could not be forced ("
+            + Stop.oneLine(cause) + "): this node stops, since it may be lost; check the disk's space and health",
+            cause);
+    }
+}

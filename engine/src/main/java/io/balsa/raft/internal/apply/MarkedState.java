@@ -1,0 +1,130 @@
+package io.balsa.raft.internal.apply;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+
+import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.OnDisk;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StateMark;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageException;
+import io.balsa.raft.spi.Timed;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.io.DirectBufferInputStream;
+
+/** Writes and checks the marks of a machine whose state is on disk. Used at the start and within its calls only. */
+public final class MarkedState {
+    private static final String REBUILD = "start this node with BalsaNode.rebuild(true), so that its peers restore it";
+
+    private final StateMachine<?> machine;
+    private final OnDisk disk;
+    private final Storage.Identity owner;
+    private final StateDigests digests;
+
+    public MarkedState(StateMachine<?> machine, OnDisk disk, Storage.Identity owner) {
+        this.machine = machine;
+        this.disk = disk;
+        this.owner = owner;
+        digests = new StateDigests(machine);
+    }
+
+    /**
+     * Opens the state and returns its mark.
+     *
+     * @param currentTerm as the directory has kept it
+     * @throws RaftException when the mark does not belong to this directory
+     */
+    public Optional<StateMark> open(long currentTerm) {
+        final Optional<StateMark> found = StateMark.of(disk);
+        found.ifPresent(mark -> {
+            mark.requireOwner(owner.clusterId(), owner.nodeId());
+            if (mark.storeId() != owner.storeId()) {
+                throw new LogCorruptException("the state on disk was written beside another directory of node "
+                    + owner.nodeId() + ", whose votes are missing here; give that directory, or " + REBUILD);
+            }
+            if (mark.term() > currentTerm) {
+                throw new LogCorruptException("the state on disk is of term " + mark.term() + ", its directory of term "
+                    + currentTerm + ": the directory is an older copy and may lack votes; " + REBUILD);
+            }
+        });
+        return found;
+    }
+
+    /**
+     * Prepares the machine for its first command.
+     *
+     * @param mark the state to go on with; empty to begin from nothing or from a snapshot
+     * @throws RaftException when the state contradicts the mark, or the machine offers no view
+     */
+    public void begin(Optional<StateMark> mark) {
+        try {
+            if (mark.isPresent()) {
+                resume(mark.get());
+            } else {
+                readSessions(InputStream.nullInputStream());
+                disk.clear(); // half a restore may be there
+            }
+        } catch (IOException e) {
+            throw new StorageException("the state on disk cannot be prepared: " + e + "; check the disk's space and"
+                + " health", e);
+        }
+        machine.freeze().orElseThrow(() -> new RaftException("this state machine is OnDisk and offers no view, so a"
+            + " member that lags could never catch up; implement freeze and restore")).release();
+    }
+
+    private void resume(StateMark mark) throws IOException {
+        final int level = mark.members().map(entry -> entry.membership().level()).orElse(Levels.FIRST);
+        machine.onLevel(level);
+        readSessions(new DirectBufferInputStream(mark.sessions()));
+        final long hash = digests.compared(level);
+        if (digests.contradicts(hash, mark.stateHash())) {
+            throw contradiction(mark, "its digest is " + Long.toHexString(hash) + ", not "
+                + Long.toHexString(mark.stateHash()), "raise stateHashVersion if stateHash was changed, or else commit"
+                    + " only in checkpoint");
+        }
+        if (machine instanceof Timed && time() != mark.time()) {
+            throw contradiction(mark, "its time is " + time() + ", not " + mark.time(), "commit the time with the data");
+        }
+        // After kill -9 the mark may be in the page cache alone, and the log is about to rely on it.
+        disk.checkpoint(mark.encode()).run();
+    }
+
+    private static LogCorruptException contradiction(StateMark mark, String finding, String cure) {
+        return new LogCorruptException("the state on disk is not the one after entry " + mark.index() + " (" + finding
+            + "): " + cure + ", and " + REBUILD);
+    }
+
+    private void readSessions(InputStream table) throws IOException {
+        if (machine instanceof SessionMachine<?> sessions) {
+            sessions.restoreSessions(table);
+        } else if (table.read() >= 0) {
+            throw new RaftException("the state on disk has sessions and this state machine has none: wrap it in"
+                + " ExactlyOnce.of, as before");
+        }
+    }
+
+    /** Commits the state after this entry with its mark. */
+    OnDisk.Force checkpoint(long index, long term, int level, Optional<Membership.Entry> members) throws IOException {
+        final ByteArrayOutputStream table = new ByteArrayOutputStream();
+        if (machine instanceof SessionMachine<?> sessions) {
+            sessions.writeSessions(table);
+        }
+        return disk.checkpoint(new StateMark(owner.clusterId(), owner.nodeId(), owner.storeId(), index, term,
+            digests.stored(level), time(), members, new UnsafeBuffer(table.toByteArray())).encode());
+    }
+
+    void clear() throws IOException {
+        disk.clear();
+    }
+
+    private long time() {
+        return machine instanceof Timed timed ? timed.now() : 0;
+    }
+}

@@ -1,0 +1,56 @@
+package io.balsa.raft.spi;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Lets a state machine keep its state on a disk of its own: implement it beside {@link StateMachine}. Commands write
+ * into an open transaction, which only {@link #checkpoint} commits, together with the engine's {@linkplain StateMark
+ * mark}. A restart then applies the entries behind the mark, and snapshots are written only on demand.
+ *
+ * <p><b>After a crash the state must be exactly that of the mark which {@link #open} returns, and that mark must be no
+ * older than that of the last {@link Force} that has returned.</b> The state includes what {@link StateMachine#stateHash}
+ * and {@link Timed#now} return.
+ *
+ * <p>The machine must offer {@link StateMachine#freeze}, which is called with all changes committed, and
+ * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark.
+ *
+ * <p>These methods are called as those of the state machine are, one at a time. Whatever they throw stops the node.
+ * Close the database after the node, and drop the open transaction then.
+ */
+@NullMarked
+public interface OnDisk {
+    /**
+     * Loads the committed state and returns its mark. Called before the first command, perhaps several times.
+     *
+     * @return what the last surviving {@link #checkpoint} was given; empty if there is none since {@link #clear}
+     */
+    Optional<byte[]> open() throws IOException;
+
+    /**
+     * Commits all changes since the last checkpoint together with this mark, atomically. Commands wait for this call,
+     * so it should leave waiting for the disk to the force.
+     *
+     * @param mark replaces the former one; the machine may keep the array
+     */
+    Force checkpoint(byte[] mark) throws IOException;
+
+    /**
+     * Removes the whole state and the open transaction, durably. The mark must go first, so that a crash leaves it only
+     * with its whole state. No force runs and no view is being written meanwhile.
+     */
+    void clear() throws IOException;
+
+    /** Makes a checkpoint survive a power failure. */
+    @FunctionalInterface
+    interface Force {
+        /**
+         * Returns once the mark and all of its state are durable, also what earlier checkpoints or an earlier process
+         * wrote. It runs on another thread, beside later commands and checkpoints. One force runs at a time, and that
+         * of a later checkpoint may take its place.
+         */
+        void run() throws IOException;
+    }
+}
