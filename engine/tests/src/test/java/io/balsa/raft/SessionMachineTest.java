@@ -38,6 +38,10 @@ class SessionMachineTest {
         + "00000001" + "3d963f4935e5df63" + "f658fd24d7977d88" + "0000000000000002" + "0000000000000004"
         + "00000001" + "0000000000000005" + "0000000000000002" + "00000008" + "0000000000000002" + LEDGER;
     private static final long DIGEST = 0x18a8a14cc6147350L;
+    private static final String FEED = "04" + "0700000000000000" + "0300000000000000";
+    private static final String SNAPSHOT_WITH_FEED = SNAPSHOT.replace("0d0a01", "0d0a02").replaceFirst(LEDGER + "$",
+        "0000000000000003" + "00000001" + "0000000000000004" + "7fffffffffffffff" + LEDGER);
+    private static final long DIGEST_WITH_FEED = 0x05a0060940ef8860L;
     private static final SubmitOutcome<?> EXPIRED = new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED);
 
     private final Ledger ledger = new Ledger(0);
@@ -77,6 +81,52 @@ class SessionMachineTest {
         command(SESSION, 6);
         open();
         assertEquals(SNAPSHOT, written(view));
+    }
+
+    @Test
+    void theEntriesAndTheTableOfLevelFiveAreWrittenAsRecorded() throws IOException {
+        assertEquals(FEED, HEX.formatHex(SessionEntry.feed(7, 3)));
+        assertEquals("03" + COMMAND.substring(2),
+            HEX.formatHex(SessionEntry.ordered(7, 2, new CommandId(SESSION, 5, 4), new byte[] {42})));
+        restore(SNAPSHOT);
+        index = 2;
+        assertEquals(3L, apply(HEX.parseHex(FEED)).orElseThrow());
+        command(SESSION + 2, 1);
+        final Optional<StateMachine.View> view = machine.freeze();
+        assertEquals(DIGEST_WITH_FEED, machine.stateHash());
+        command(SESSION, 6);
+        assertEquals(SNAPSHOT_WITH_FEED, written(view));
+        restore(SNAPSHOT_WITH_FEED);
+        assertEquals(DIGEST_WITH_FEED, machine.stateHash());
+        assertTrue(machine.hasSkipped(4));
+        IntStream.range(SNAPSHOT.length() / 2 - 12, SNAPSHOT_WITH_FEED.length() / 2).forEach(
+            bytes -> assertThrows(IOException.class, () -> restore(SNAPSHOT_WITH_FEED.substring(0, 2 * bytes))));
+    }
+
+    @Test
+    void theFeedOutlastsASnapshotWithoutSessions() throws IOException {
+        apply(HEX.parseHex(FEED));
+        restore(written(machine.freeze()));
+        assertEquals(1, machine.feedKnownFrom());
+    }
+
+    @Test
+    void theOldestRangeOfSkippedCommandsDropsOutAlikeAfterARestore() throws IOException {
+        final long session = open();
+        apply(HEX.parseHex(FEED));
+        for (int sequence = 1; sequence <= 4096 + 2; sequence++) { // applied at 3, 6, 9 and so on
+            final byte[] entry = SessionEntry.command(7, 1, new CommandId(session, sequence), new byte[0]);
+            IntStream.range(0, 3).forEach(copy -> apply(entry));
+        }
+        final long digest = machine.stateHash();
+        for (int restores = 0; restores < 2; restores++) {
+            assertEquals(8, machine.feedKnownFrom());
+            for (long at = 9; at <= index; at++) {
+                assertEquals(at % 3 != 0, machine.hasSkipped(at));
+            }
+            restore(written(machine.freeze()));
+            assertEquals(digest, machine.stateHash());
+        }
     }
 
     @Test

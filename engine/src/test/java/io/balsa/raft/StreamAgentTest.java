@@ -1,0 +1,212 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.balsa.raft.SubmitOutcome.Applied;
+import io.balsa.raft.SubmitOutcome.Cause;
+import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.SubmitOutcome.Rejected;
+import io.balsa.raft.SubmitOutcome.Unknown;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The rules of a stream with a window of four, over a route that the test answers. */
+@Timeout(120)
+class StreamAgentTest {
+    private static final long SESSION = 7;
+    private static final long MS = 1_000_000;
+    private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+    private static final Applied<Long> APPLIED = new Applied<>(1, 1L);
+
+    private final List<CompletableFuture<SubmitOutcome<Long>>> openings = new ArrayList<>();
+    private final List<CompletableFuture<SubmitOutcome<Long>>> attempts = new ArrayList<>();
+    private final List<CommandId> ids = new ArrayList<>();
+    private final List<byte[]> sent = new ArrayList<>();
+    private final StreamAgent.Route<Long> route = new StreamAgent.Route<>() {
+        @Override
+        public CompletableFuture<SubmitOutcome<Long>> openSession() {
+            openings.add(new CompletableFuture<>());
+            return openings.getLast();
+        }
+
+        @Override
+        public CompletableFuture<SubmitOutcome<Long>> submit(CommandId id, byte[] command) {
+            ids.add(id);
+            sent.add(command);
+            attempts.add(new CompletableFuture<>());
+            return attempts.getLast();
+        }
+    };
+    private final StreamAgent<Long> agent = new StreamAgent<>(route, 4, 100_000);
+    private long nowNs;
+
+    private void passes(long millis) {
+        nowNs += millis * MS;
+        agent.doWork(nowNs);
+    }
+
+    private List<CompletableFuture<SubmitOutcome<Long>>> underWay(int commands, Duration timeout) {
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes =
+            Stream.generate(() -> agent.submit(new byte[1], timeout)).limit(commands).toList();
+        passes(0);
+        openings.getLast().complete(new Applied<>(1, SESSION));
+        passes(0);
+        return outcomes;
+    }
+
+    private static CommandId id(long sequence, long firstUnanswered) {
+        return new CommandId(SESSION, sequence, firstUnanswered);
+    }
+
+    @Test
+    void aRejectedCommandDrawsNoNumber() {
+        underWay(3, FOREVER);
+        assertEquals(new Rejected<Long>(Reason.TOO_LARGE), agent.submit(new byte[100_001], FOREVER).getNow(null));
+        assertEquals(new Rejected<Long>(Reason.OVERLOADED), agent.submit(new byte[16 << 10], FOREVER).getNow(null));
+        final byte[] fourth = {4};
+        assertFalse(agent.submit(fourth, FOREVER).isDone());
+        fourth[0] = 0;
+        assertEquals(new Rejected<Long>(Reason.OVERLOADED), agent.submit(new byte[0], FOREVER).getNow(null));
+        passes(0);
+        assertEquals(List.of(id(1, 1), id(2, 1), id(3, 1), id(4, 1)), ids);
+        assertArrayEquals(new byte[] {4}, sent.getLast());
+    }
+
+    @Test
+    void aCommandThatIsLongerThanTheWindowGoesAlone() {
+        assertFalse(agent.submit(new byte[100_000], FOREVER).isDone());
+        assertEquals(new Rejected<Long>(Reason.OVERLOADED), agent.submit(new byte[0], FOREVER).getNow(null));
+    }
+
+    @Test
+    void afterAFailureItPausesAndWidensFromTheFirstUnanswered() {
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = underWay(4, FOREVER);
+        attempts.get(0).complete(APPLIED);
+        attempts.get(2).complete(new Rejected<>(Reason.NO_LEADER));
+        assertTrue(attempts.get(1).isCancelled() && attempts.get(3).isCancelled());
+        assertEquals(0, agent.doWork(nowNs));
+        passes(1);
+        assertEquals(List.of(id(2, 2)), ids.subList(4, ids.size()));
+        attempts.getLast().complete(APPLIED);
+        passes(0);
+        assertEquals(List.of(id(2, 2), id(3, 3), id(4, 3)), ids.subList(4, ids.size()));
+        assertEquals(List.of(true, true, false, false), outcomes.stream().map(CompletableFuture::isDone).toList());
+    }
+
+    @Test
+    void thePauseDoublesUpToItsLimit() {
+        underWay(1, FOREVER);
+        final List<Long> pausesMs = new ArrayList<>();
+        for (int failures = 0; failures < 8; failures++) {
+            attempts.getLast().complete(new Unknown<>(Cause.TIMEOUT));
+            pausesMs.add((agent.dueNs() - nowNs) / MS);
+            passes(pausesMs.getLast());
+        }
+        assertEquals(List.of(1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L), pausesMs);
+        assertEquals(Long.MAX_VALUE, agent.dueNs());
+    }
+
+    @Test
+    void aTimeoutAnswersTheCallerAndKeepsTheCommand() {
+        final CompletableFuture<SubmitOutcome<Long>> outcome = underWay(1, Duration.ofMillis(5)).getFirst();
+        assertEquals(5 * MS, agent.dueNs());
+        passes(5);
+        assertEquals(new Unknown<Long>(Cause.TIMEOUT), outcome.getNow(null));
+        underWay(1, FOREVER);
+        attempts.getLast().complete(new Unknown<>(Cause.TIMEOUT));
+        passes(1);
+        assertEquals(List.of(id(1, 1), id(2, 1), id(1, 1)), ids);
+    }
+
+    @Test
+    void aLostReplyProvesThatTheCommandWasApplied() {
+        final CompletableFuture<SubmitOutcome<Long>> outcome = underWay(1, FOREVER).getFirst();
+        attempts.getFirst().complete(new Unknown<>(Cause.REPLY_GONE));
+        assertEquals(new Unknown<Long>(Cause.REPLY_GONE), outcome.getNow(null));
+        underWay(1, FOREVER);
+        assertEquals(id(2, 2), ids.getLast());
+    }
+
+    @Test
+    void anExpiredSessionEndsTheStream() {
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = underWay(2, FOREVER);
+        attempts.getLast().complete(new Unknown<>(Cause.SESSION_EXPIRED));
+        passes(100);
+        outcomes.forEach(outcome -> assertEquals(new Unknown<Long>(Cause.SESSION_EXPIRED), outcome.getNow(null)));
+        assertEquals(new Rejected<Long>(Reason.STOPPED), agent.submit(new byte[0], FOREVER).getNow(null));
+        assertEquals(List.of(1, 2), List.of(openings.size(), attempts.size()));
+        assertTrue(agent.failure().orElseThrow().contains("session has expired"));
+    }
+
+    @Test
+    void aRefusalOfTheRouteEndsTheStreamWithItsWords() {
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = underWay(2, FOREVER);
+        attempts.getLast().completeExceptionally(new IllegalStateException("no such right"));
+        outcomes.forEach(outcome -> assertEquals(new Unknown<Long>(Cause.STOPPED), outcome.getNow(null)));
+        assertEquals(Optional.of("no such right"), agent.failure());
+    }
+
+    @Test
+    void aCommandThatIsTooLongForAMemberEndsTheStream() {
+        final CompletableFuture<SubmitOutcome<Long>> outcome = underWay(1, FOREVER).getFirst();
+        attempts.getLast().complete(new Rejected<>(Reason.TOO_LARGE));
+        assertEquals(new Unknown<Long>(Cause.STOPPED), outcome.getNow(null));
+        assertTrue(agent.failure().orElseThrow().contains("maxCommandBytes"));
+    }
+
+    @Test
+    void aClosedStreamFinishesAndGivesItsRepliesUp() {
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = underWay(3, FOREVER);
+        agent.close();
+        assertEquals(new Rejected<Long>(Reason.STOPPED), agent.submit(new byte[0], FOREVER).getNow(null));
+        passes(1);
+        assertFalse(agent.hasEnded());
+        attempts.forEach(attempt -> attempt.complete(APPLIED));
+        passes(0);
+        outcomes.forEach(outcome -> assertEquals(APPLIED, outcome.getNow(null)));
+        assertTrue(agent.hasEnded());
+        assertEquals(Optional.empty(), agent.failure());
+        assertEquals(id(3, 3), ids.getLast());
+    }
+
+    @Test
+    void aCallerWaitsForRoomUntilItsTimeOrTheStreamEnds() throws InterruptedException {
+        final CommandStream<byte[], Long> stream =
+            new CommandStream<>(agent, Function.identity(), () -> {}, Runnable::run, () -> true);
+        underWay(4, FOREVER);
+        assertEquals(new Rejected<Long>(Reason.OVERLOADED),
+            stream.submitAsync(new byte[0], Duration.ofMillis(1)).getNow(null));
+        Thread.currentThread().interrupt();
+        assertEquals(new Rejected<Long>(Reason.INTERRUPTED), stream.submitAsync(new byte[0], FOREVER).getNow(null));
+        assertTrue(Thread.interrupted());
+
+        final CompletableFuture<SubmitOutcome<Long>> late = new CompletableFuture<>();
+        final Thread caller =
+            Thread.ofPlatform().daemon().start(() -> late.complete(stream.submitAsync(new byte[0], FOREVER).join()));
+        while (caller.isAlive() && caller.getState() != Thread.State.TIMED_WAITING) {
+            Thread.yield();
+        }
+        agent.stop("stopped");
+        caller.join();
+        assertEquals(new Rejected<Long>(Reason.STOPPED), late.getNow(null));
+    }
+
+    @Test
+    void aWindowOutOfRangeIsRefused() {
+        assertEquals("window: 1 to 1024 commands, not 0",
+            assertThrows(IllegalArgumentException.class, () -> new StreamAgent<>(route, 0, 1)).getMessage());
+    }
+}
