@@ -40,6 +40,10 @@ public class Leader {
         group.close();
     }
 
+    RaftNode<Void> node() {
+        return node;
+    }
+
     int offer(Completion<Void> completion) {
         return node.offer(command, 0, bytes, completion);
     }

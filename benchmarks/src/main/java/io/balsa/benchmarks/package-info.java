@@ -3,12 +3,13 @@
  *
  * <p>{@link io.balsa.benchmarks.Main} prints one table; each class is also an ordinary JMH benchmark. All groups are
  * three nodes in one JVM, over real Aeron UDP on loopback, with every commit forced to disk on a majority before it is
- * answered ({@code FORCED}). All calls but {@code submitAtFollower} go to the leader. {@code IdleLatency} also
- * has groups of one.
+ * answered ({@code FORCED}). All calls but {@code submitAtFollower} go to the leader. {@code IdleLatency} and
+ * {@code FeedRate} also have groups of one.
  *
  * <pre>
  * CommitLatency      offer, propose and typed submit, one at a time     percentiles
  * CommitThroughput   the same with 1 to 1,024 commands under way        a second
+ * FeedRate           a feed from disk, and commits beside a consumer    a second
  * IdleLatency        offer with sleeping, yielding and spinning threads percentiles
  * ReadLatency        typed read, one at a time                          percentiles
  * ReadThroughput     offerRead and typed read, 64 and 1,024 under way   a second
