@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.CommandStream;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.core.Role;
@@ -57,6 +58,17 @@ class TallyTest {
             node.raft().takeSnapshot().join();
             node.close();
             assertEquals(firstStart ? List.of(5L, 5L) : List.of(10L, 10L), List.of(sum, now));
+        }
+    }
+
+    @Test
+    void aStream(@TempDir Path dir) {
+        try (TypedNode<Command, Long> node = TypedNode.start(BalsaNode.development(dir), new Tally())) {
+            CommandStream<Command, Long> stream = node.stream();
+            stream.submitAsync(new Add("ada", 5), timeout);
+            long sum = stream.submitAsync(new Add("ada", -3), timeout).join().orElseThrow(); // always the second
+            stream.close();
+            assertEquals(2, sum);
         }
     }
 

@@ -39,7 +39,7 @@ import org.jspecify.annotations.NullMarked;
  *                          1,024 by default
  * @param snapshotEveryBytes a snapshot is taken when the entries applied since the last one have this many bytes, as
  *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much
- * @param keepLogBytes      how much of the log before the newest snapshot is kept, for followers that lag behind;
+ * @param keepLogBytes      how much of the log before the newest snapshot is kept, for followers and feeds that lag;
  *                          64 MiB by default
  * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 128 MiB by default,
  *                          which fills 1 Gbit/s and leaves the rest of a faster network to the log

@@ -37,7 +37,7 @@ class ExampleIT {
     @Tag("slow")
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
         final String said = build("engine/example", LIBRARIES, "test");
-        assertTrue(said.contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 8, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     @Test
