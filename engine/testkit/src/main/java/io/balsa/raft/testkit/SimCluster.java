@@ -65,7 +65,12 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             ? Optional.of(new SimLeases<>(world, random.split(), plan.timeoutNs())) : Optional.empty();
         sessions.ifPresent(workloads::add);
         if (simulation.features().contains(Simulation.Feature.STREAMS)) {
-            workloads.add(new SimStreams<>(world, plan, clients, sessions.orElseThrow().sessionsExpire()));
+            final SimStreams<R> streams =
+                new SimStreams<>(world, plan, clients, sessions.orElseThrow().sessionsExpire());
+            workloads.add(streams);
+            if (simulation.commands() instanceof SimWorkload.Source source) {
+                workloads.add(source.open(this, streams, simulation.replies().orElseThrow()));
+            }
         }
         if (simulation.features().contains(Simulation.Feature.FEED)) {
             workloads.add(new SimFeeds<>(world, plan, sessions.isPresent()));

@@ -118,12 +118,18 @@ final class SimStreams<R> implements SimWorkload<R> {
         clients.forEach(Client::close);
     }
 
-    private final class Client {
+    /** Returns a client of a stream from outside, with all checks of safety. The caller drives it. */
+    Client follow(CommandStream<byte[], R> stream) {
+        return new Client(stream, Optional.empty());
+    }
+
+    final class Client {
         private final CommandStream<byte[], R> stream;
         /** Empty for a stream from outside. */
         private final Optional<SimProcess<R>> home;
         private final StreamOrder.Stream taken = order.open();
         private boolean closed;
+        private long answeredIndex;
 
         Client(CommandStream<byte[], R> stream, Optional<SimProcess<R>> home) {
             this.stream = stream;
@@ -133,6 +139,15 @@ final class SimStreams<R> implements SimWorkload<R> {
         boolean isOpen() {
             return !closed && stream.failure().isEmpty() && (home.isEmpty()
                 || world.nodes().stream().anyMatch(node -> node.process().equals(home)));
+        }
+
+        StreamOrder.Stream taken() {
+            return taken;
+        }
+
+        /** The highest index that a caller was told. */
+        long answeredIndex() {
+            return answeredIndex;
         }
 
         boolean isAwake() {
@@ -168,6 +183,7 @@ final class SimStreams<R> implements SimWorkload<R> {
             switch (outcome) {
                 case SubmitOutcome.Applied<R> applied -> {
                     order.onAcknowledged(content);
+                    answeredIndex = Math.max(answeredIndex, applied.index());
                     if (!world.applied().wasAppliedAt(applied.index(), content)
                         || !Objects.equals(world.applied().replyAt(applied.index()), applied.reply())) {
                         throw new Violation(taken + " answers " + applied + ", which is another command or reply");

@@ -3,8 +3,15 @@ package io.balsa.raft.testkit;
 import java.util.List;
 import java.util.function.Supplier;
 
+import io.balsa.raft.spi.Codec;
+
 /** Clients of one feature with their checks, which {@link SimCluster} runs beside all others. */
 interface SimWorkload<R> {
+    /** Commands that bring further clients of streams. The tests of a module that the kit cannot use plug in here. */
+    interface Source extends Commands {
+        <R> SimWorkload<R> open(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies);
+    }
+
     /** Schedules the clients. */
     void start();
 

@@ -1,0 +1,39 @@
+package io.balsa.client;
+
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.testkit.Registers;
+import io.balsa.raft.testkit.Seeds;
+import io.balsa.raft.testkit.SimRemoteClients;
+import io.balsa.raft.testkit.Simulation;
+import io.balsa.raft.testkit.Simulation.Feature;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Clients that are no members under all the simulator's faults, while members come and go. */
+class RemoteSeedsTest {
+    private static Simulation<Long> remote() {
+        return Simulation.of(Registers::new, SimRemoteClients.beside(Registers::command)).withSessions(Codec.LONG)
+            .with(Feature.STREAMS, Feature.FEED).withGroupSizes(1, 3, 3, 3, 5).withNewcomers(2)
+            .withReplay(seed -> "mvn -q -pl engine/client -am verify -Dtest=RemoteSeedsTest -Dseed=" + seed);
+    }
+
+    @Test
+    void streamsQueriesAndTheFeedHold() throws InterruptedException {
+        Seeds.playOrReplay(remote(), 10);
+    }
+
+    @Test
+    @Tag("slow")
+    void alsoWithLeases() throws InterruptedException {
+        Seeds.playOrReplay(remote().withReadings().with(Feature.LEASES), 10);
+    }
+
+    /** More of the same: {@code mvn -pl engine/client -am -Psoak verify -Dtest=RemoteSeedsTest -Dseeds=100000}. */
+    @Test
+    @Tag("soak")
+    void soak() throws InterruptedException {
+        final long half = Long.getLong("seeds", 1_000) / 2;
+        Seeds.play(remote(), 1_000_000, half, System.out::println);
+        Seeds.play(remote().withReadings().with(Feature.LEASES), 2_000_000, half, System.out::println);
+    }
+}

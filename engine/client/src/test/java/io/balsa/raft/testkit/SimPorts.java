@@ -1,0 +1,166 @@
+package io.balsa.raft.testkit;
+
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.CommandDesk;
+import io.balsa.client.internal.Dispatcher;
+import io.balsa.client.internal.FeedDesk;
+import io.balsa.client.internal.LocalMember;
+import io.balsa.client.internal.QueryDesk;
+import io.balsa.client.internal.ServedGroup;
+import io.balsa.client.internal.Wire;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.Feed;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.RaftAgent;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+
+/**
+ * Gives each simulated process the real core of a client port, and carries the clients' messages. Until
+ * {@link #heal}, they are lost, late and repeated, and a client is cut off from single ports for a while.
+ */
+final class SimPorts<R> {
+    static final String GROUP = "sim";
+    /** Answers with the hash of the state. */
+    static final String HASH = "hash";
+
+    private static final Codec<byte[]> BYTES = Codec.of(Function.identity(), Function.identity());
+
+    private final SimWorld<R> world;
+    private final long timeoutNs;
+    private final Codec<R> replies;
+    private final RandomGenerator random;
+    private final boolean advertised;
+    private final double trouble;
+    private final Map<SimProcess<R>, Dispatcher> dispatchers = new IdentityHashMap<>();
+    private boolean healed;
+
+    SimPorts(SimWorld<R> world, long timeoutNs, Codec<R> replies) {
+        this.world = world;
+        this.timeoutNs = timeoutNs;
+        this.replies = replies;
+        random = world.newRandom();
+        advertised = random.nextBoolean();
+        trouble = random.nextBoolean() ? 0.005 : random.nextDouble(0.15);
+    }
+
+    List<Endpoint> addresses() {
+        return world.nodes().stream().map(node -> new Endpoint("n" + node.id(), 1 + node.id())).toList();
+    }
+
+    void heal() {
+        healed = true;
+    }
+
+    /** Returns the wire of one client, which runs {@code afterAnswer} when it has delivered an answer. */
+    Wire connect(Runnable afterAnswer) {
+        final long[] cutUntilNs = new long[world.nodes().size()];
+        return new Wire() {
+            @Override
+            public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+                final int id = port.port() - 1;
+                final boolean[] isOpen = {true};
+                if (random.nextDouble() < trouble / 4) {
+                    cutUntilNs[id] = world.schedule().now() + random.nextLong(6 * timeoutNs);
+                }
+                carry(cutUntilNs[id], () -> serve(world.nodes().get(id), request,
+                    answer -> carry(cutUntilNs[id], () -> {
+                        if (isOpen[0]) {
+                            isOpen[0] = false;
+                            onAnswer.accept(answer);
+                            afterAnswer.run();
+                        }
+                    })));
+                return () -> isOpen[0] = false;
+            }
+
+            @Override
+            public boolean isTransferring() {
+                return false;
+            }
+        };
+    }
+
+    private void carry(long cutUntilNs, Runnable arrival) {
+        if (!healed && (world.schedule().now() < cutUntilNs || random.nextDouble() < trouble)) {
+            return;
+        }
+        do {
+            final boolean isLate = !healed && random.nextDouble() < trouble;
+            world.schedule().after(1 + random.nextLong(isLate ? 8 * timeoutNs : timeoutNs / 100), arrival);
+        } while (!healed && random.nextDouble() < trouble);
+    }
+
+    private void serve(SimNode<R> node, byte[] request, Consumer<byte[]> reply) {
+        node.process().ifPresent(process -> {
+            if (process.isAwake()) {
+                dispatchers.computeIfAbsent(process, this::open)
+                    .onRequest(ClientGrant.WITHOUT_KEYS, request.clone(), reply);
+                process.wake();
+            } else { // it waits in the socket
+                world.schedule().after(timeoutNs / 20, () -> serve(node, request, reply));
+            }
+        });
+    }
+
+    private Dispatcher open(SimProcess<R> process) {
+        final LocalMember<R> member = new AgentMember<>(process.agent());
+        final ServedGroup group = new ServedGroup(GROUP, process.status().clusterId(), Duration.ofNanos(timeoutNs),
+            () -> withPort(member.leadership()), advertised);
+        new QueryDesk(group, member).add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
+        CommandDesk.serve(group, member, BYTES, replies);
+        FeedDesk.serve(group, member);
+        return new Dispatcher(List.of(group));
+    }
+
+    private Leadership withPort(Leadership known) {
+        return new Leadership(known.nodeId(), known.term(), known.leaderId(),
+            known.address().isEmpty() ? "" : addresses().get(known.leaderId()).toString(), known.level());
+    }
+
+    private record AgentMember<R>(RaftAgent<R> agent) implements LocalMember<R> {
+        @Override
+        public RaftConfig config() {
+            return agent.config();
+        }
+
+        @Override
+        public Leadership leadership() {
+            return agent.leadership();
+        }
+
+        @Override
+        public <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading) {
+            return agent.look(function, reading);
+        }
+
+        @Override
+        public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
+            return agent.openSession(timeout);
+        }
+
+        @Override
+        public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
+            return agent.submitInOrder(id, command, timeout);
+        }
+
+        @Override
+        public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout) {
+            return agent.feed(position, maxBytes, timeout);
+        }
+    }
+}

@@ -1,0 +1,268 @@
+package io.balsa.raft.testkit;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.ClientAgent;
+import io.balsa.raft.CommandStream;
+import io.balsa.raft.Feed;
+import io.balsa.raft.Reading;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.testkit.checks.FeedSafety;
+import io.balsa.raft.testkit.checks.ReadSafety;
+import io.balsa.raft.testkit.checks.Violation;
+
+/**
+ * Runs the real cores of clients that are no members, against {@link SimPorts}. What is applied is a prefix of each
+ * stream. A query shows a state that the group has had, as new as its reading says, and no older than any answer that
+ * its client had before. Batches of the feed equal the calls of the state machines. A healthy group serves all three.
+ *
+ * <p>It lies in the kit's package, since the simulator's insides are no API.
+ */
+public final class SimRemoteClients<R> implements SimWorkload<R> {
+    private static final int CLIENTS = 2;
+    /** The longest that a caller waits, in election timeouts. */
+    private static final int PATIENCE = 12;
+    /** The longest that a healthy group may take for all that is left, in election timeouts. */
+    private static final int RECOVERY = 200;
+
+    private final SimCluster<R> cluster;
+    private final SimWorld<R> world;
+    private final long timeoutNs;
+    private final SimStreams<R> streams;
+    private final Codec<R> replies;
+    private final RandomGenerator random;
+    private final SimPorts<R> ports;
+    private final ReadSafety reads;
+    private final FeedSafety feeds;
+    private final List<Client> clients;
+    private boolean stopped;
+
+    private SimRemoteClients(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies) {
+        this.cluster = cluster;
+        this.streams = streams;
+        this.replies = replies;
+        world = cluster.world();
+        timeoutNs = cluster.plan().timeoutNs();
+        random = world.newRandom();
+        ports = new SimPorts<>(world, timeoutNs, replies);
+        reads = new ReadSafety(world.committed());
+        feeds = new FeedSafety(world.committed(), world.applied());
+        clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
+    }
+
+    /** Returns the same commands, which bring these clients into a simulation that has sessions and streams. */
+    public static Commands beside(Commands commands) {
+        return new Source() {
+            @Override
+            public byte[] next(RandomGenerator random, long number, int maxLength) {
+                return commands.next(random, number, maxLength);
+            }
+
+            @Override
+            public <T> SimWorkload<T> open(SimCluster<T> cluster, SimStreams<T> streams, Codec<T> replies) {
+                return new SimRemoteClients<>(cluster, streams, replies);
+            }
+        };
+    }
+
+    @Override
+    public void start() {
+        world.schedule().after(random.nextLong(2 * cluster.plan().meanOfferNs() + 1), () -> {
+            if (!stopped) {
+                reads.onTime(world.schedule().now());
+                final Client client = clients.get(random.nextInt(CLIENTS));
+                final long patienceNs = random.nextLong(PATIENCE * timeoutNs);
+                switch (random.nextInt(5)) {
+                    case 0 -> client.feed(patienceNs / 4);
+                    case 1, 2 -> client.query(drawReading(), patienceNs);
+                    default -> client.submit(1 + random.nextInt(8), patienceNs);
+                }
+                start();
+            }
+        });
+    }
+
+    private Reading drawReading() {
+        return switch (random.nextInt(6)) {
+            case 0 -> Reading.LEADER;
+            case 1 -> Reading.LEASE;
+            case 2 -> Reading.ANYWHERE;
+            case 3 -> Reading.atMost(Duration.ofNanos(1 + random.nextLong(10 * timeoutNs)));
+            default -> Reading.STALE;
+        };
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        ports.heal();
+    }
+
+    @Override
+    public void requireService(Supplier<List<SimNode<R>>> members) {
+        final boolean hasStreams = members.get().stream().flatMap(node -> node.process().stream())
+            .anyMatch(process -> process.agent().leadership().level() >= Levels.ORDERED_COMMANDS);
+        for (final Client client : clients) {
+            if (hasStreams) {
+                require("a stream", () -> client.submit(client.hasStream() ? 0 : 1, PATIENCE * timeoutNs),
+                    () -> client.hasStream() && client.stream.taken().isComplete());
+            }
+            final int queries = client.queries;
+            require("queries", () -> client.query(Reading.LEADER, PATIENCE * timeoutNs),
+                () -> client.queries > queries);
+            final long lastIndex = client.seenIndex();
+            require("the feed", () -> client.feed(0), () -> client.position.index() >= lastIndex);
+            client.agent.end("the run is over");
+        }
+    }
+
+    private void require(String what, Runnable step, BooleanSupplier isServed) {
+        final long endNs = world.schedule().now() + RECOVERY * timeoutNs;
+        while (!isServed.getAsBoolean()) {
+            if (world.schedule().now() >= endNs) {
+                throw new Violation("Liveness: a healthy group does not serve " + what + " of a remote client");
+            }
+            step.run();
+            world.runUntil(world.schedule().now() + timeoutNs / 2);
+        }
+    }
+
+    private final class Client {
+        private final ClientAgent agent;
+        private CommandStream<byte[], R> commands;
+        private SimStreams<R>.Client stream;
+        private boolean isOpening;
+        private boolean isFeeding;
+        private Feed.Position position = Feed.Position.START;
+        private long answeredIndex;
+        private int queries;
+        private long timerNs = Long.MAX_VALUE;
+
+        Client() {
+            final List<Endpoint> addresses = new ArrayList<>(ports.addresses());
+            Collections.shuffle(addresses, random);
+            agent = new ClientAgent(addresses, SimPorts.GROUP, ports.connect(this::run), world.schedule()::now);
+        }
+
+        private void run() {
+            agent.doWork();
+            final long dueNs = agent.dueNs();
+            if (dueNs < timerNs) {
+                timerNs = dueNs;
+                world.schedule().at(Math.max(dueNs, world.schedule().now()), () -> {
+                    if (timerNs == dueNs) {
+                        timerNs = Long.MAX_VALUE;
+                        run();
+                    }
+                });
+            }
+        }
+
+        private long seenIndex() {
+            answeredIndex = Math.max(answeredIndex, stream == null ? 0 : stream.answeredIndex());
+            return answeredIndex;
+        }
+
+        private boolean hasStream() {
+            if (commands != null && commands.failure().filter(why -> !why.contains("expired")).isPresent()) {
+                throw new Violation("a remote stream has ended: " + commands.failure().orElseThrow());
+            }
+            return stream != null && stream.isOpen();
+        }
+
+        void submit(int count, long patienceNs) {
+            if (hasStream()) {
+                for (int left = count; left > 0; left--) {
+                    stream.submit(Duration.ofNanos(patienceNs));
+                }
+                if (!stopped && random.nextInt(60) == 0) {
+                    stream.close();
+                }
+            } else if (!isOpening) {
+                isOpening = true;
+                whenAnswered(agent.openStream(replies, patienceNs), () -> isOpening = false, opened -> {
+                    answeredIndex = seenIndex();
+                    commands = new CommandStream<>(opened, Function.identity(), this::run, Runnable::run, () -> false);
+                    stream = streams.follow(commands);
+                    world.schedule().after(1, () -> submit(count, patienceNs));
+                });
+            }
+        }
+
+        void query(Reading reading, long patienceNs) {
+            final long seenBefore = seenIndex();
+            final long floor = floorOf(reading);
+            whenAnswered(agent.query(SimPorts.HASH, new byte[0], reading, patienceNs), () -> {}, seen -> {
+                if (seen.index() < seenBefore) {
+                    throw new Violation("a remote query by " + reading + " goes back from index " + seenBefore + " to "
+                        + seen.index());
+                }
+                // The member may have served it at any time until now.
+                final boolean isWaived = reading.equals(Reading.LEASE) && cluster.leases().isPresent()
+                    && world.trueTime().hasJumpedWithin((PATIENCE + 2) * timeoutNs);
+                if (seen.index() < floor && !isWaived) {
+                    throw new Violation("stale read: a remote query by " + reading + " shows index " + seen.index()
+                        + ", and " + floor + " was committed");
+                }
+                world.applied().holdsState(-1, seen.index(), Codec.LONG.decode(seen.value()));
+                answeredIndex = Math.max(answeredIndex, seen.index());
+                queries++;
+            });
+        }
+
+        private long floorOf(Reading reading) {
+            if (reading.equals(Reading.STALE)) {
+                return 0;
+            }
+            // A member's own clock may be slow.
+            return reading.maxAge().map(age -> reads.onAsked(world.schedule().now() - age.toNanos() * 9 / 8))
+                .orElseGet(reads::onAsked);
+        }
+
+        void feed(long waitNs) {
+            if (isFeeding) {
+                return;
+            }
+            isFeeding = true;
+            final int maxBytes = stopped ? 1 << 20 : 1 << random.nextInt(22);
+            whenAnswered(agent.feed(position, maxBytes, waitNs), () -> isFeeding = false, answer -> {
+                switch (answer) {
+                    case Feed.Batch<byte[]> batch -> {
+                        feeds.onBatch(-1, Long.MAX_VALUE, position, batch);
+                        position = batch.next();
+                        batch.entries().forEach(entry -> answeredIndex = Math.max(answeredIndex, entry.index()));
+                    }
+                    case Feed.Gone<byte[]> gone -> position = Feed.Position.after(seenIndex());
+                }
+            });
+        }
+
+        /** A request may run out of time, and nothing else may go wrong. */
+        @SuppressWarnings("FutureReturnValueIgnored") // the world keeps what a check throws
+        private <T> void whenAnswered(CompletableFuture<T> request, Runnable always, Consumer<T> check) {
+            request.whenComplete((answer, thrown) -> world.guarded(() -> {
+                always.run();
+                final Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                if (cause == null) {
+                    check.accept(answer);
+                } else if (!String.valueOf(cause.getMessage()).matches("no (port|member) of .*|the run is over")) {
+                    throw new Violation("a remote request fails: " + cause, cause);
+                }
+            }));
+            run();
+        }
+    }
+}
