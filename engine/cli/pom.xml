@@ -18,6 +18,7 @@
 
   <dependencies>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
   </dependencies>

@@ -14,6 +14,8 @@ import io.balsa.cli.LeaderCommand;
 import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
 import io.balsa.cli.UsageException;
+import io.balsa.cli.remote.GroupCommand;
+import io.balsa.client.AdminException;
 import io.balsa.kv.KvException;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.LogCorruptException;
@@ -60,6 +62,7 @@ public final class Main implements Runnable {
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("log", LogCommand.class);
+        COMMANDS.put("group", GroupCommand.class);
         COMMANDS.put("keygen", KeygenCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("help", HelpCommand.class);
@@ -106,7 +109,7 @@ public final class Main implements Runnable {
 
     private static CommandLine command(String name) {
         final Class<?> type = COMMANDS.get(name);
-        return new CommandLine(
+        return type == GroupCommand.class ? GroupCommand.commandLine() : new CommandLine(
             type == ClientCommands.class ? CommandLine.getCommandMethods(type, name).getFirst() : type,
             GroupOptions.factory(ClientOptions::new));
     }
@@ -122,6 +125,7 @@ public final class Main implements Runnable {
             case KvException.Refused refused -> ExitStatus.USAGE;
             case KvException.Unavailable unavailable -> ExitStatus.UNAVAILABLE;
             case KvException.Unknown unknown -> ExitStatus.UNAVAILABLE;
+            case AdminException failed -> failed.isRefusal() ? ExitStatus.USAGE : ExitStatus.UNAVAILABLE;
             case LogCorruptException damage -> ExitStatus.NEGATIVE;
             case RaftException trouble -> ExitStatus.FAILED;
             default -> throw failure; // a mistake of ours: its stack trace is what helps

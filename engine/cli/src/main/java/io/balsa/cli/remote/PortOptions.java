@@ -1,0 +1,83 @@
+package io.balsa.cli.remote;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+
+import io.balsa.aeron.ClientKey;
+import io.balsa.cli.GroupOptions;
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.Group;
+import io.balsa.client.Admin;
+import io.balsa.client.BalsaClient;
+import io.balsa.node.GroupMembers;
+import io.balsa.raft.spi.Storage;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+
+/** Says where a command finds the client ports of a group, and how long it may take. */
+final class PortOptions implements GroupOptions {
+    @Option(names = "--cluster", required = true, split = ",", paramLabel = "HOST:PORT",
+        description = "the client ports of the members")
+    private List<String> ports;
+
+    @Option(names = "--cluster-name", defaultValue = Storage.DEFAULT_GROUP_NAME, paramLabel = "NAME",
+        description = "the group, as its members name it (default: ${DEFAULT-VALUE})")
+    private String name;
+
+    @Option(names = "--key-file", paramLabel = "FILE",
+        description = "a key of 'group keygen', with the right admin or, for a backup, backup (default: no key)")
+    private Path keyFile;
+
+    @Option(names = "--timeout", defaultValue = "10s", paramLabel = "TIME",
+        description = "how long to try, such as 500ms or 5s (default: ${DEFAULT-VALUE})")
+    private Duration timeout;
+
+    /** Gives a command that waits for a snapshot more time, and says so in its help. */
+    static final class ForSnapshots implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec command) {
+            final OptionSpec timeout = command.findOption("--timeout");
+            return command.remove(timeout).addOption(timeout.toBuilder().defaultValue("10m")
+                .description("how long a member may take to write a snapshot (default: ${DEFAULT-VALUE})").build());
+        }
+    }
+
+    List<String> ports() {
+        return ports;
+    }
+
+    Duration timeout() {
+        if (timeout.isZero()) {
+            throw new UsageException("--timeout: more than 0 ms");
+        }
+        return timeout;
+    }
+
+    /** Opens a client, which has sent nothing yet. */
+    BalsaClient open() {
+        try {
+            final BalsaClient.Builder client = BalsaClient.of(ports).cluster(name);
+            return (keyFile == null ? client : client.key(ClientKey.read(keyFile))).open();
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(e.getMessage());
+        }
+    }
+
+    /** Opens a client for the time of one call. */
+    <T> T administer(Function<Admin, T> call) {
+        try (BalsaClient client = open()) {
+            return call.apply(client.admin());
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(e.getMessage());
+        }
+    }
+
+    @Override
+    public GroupMembers ask(Function<Group, GroupMembers> call) {
+        return administer(admin -> call.apply(new RemoteGroup(admin, timeout())));
+    }
+}

@@ -1,0 +1,51 @@
+package io.balsa.cli.remote;
+
+import java.time.Duration;
+import java.util.OptionalInt;
+
+import io.balsa.cli.UsageException;
+import io.balsa.cli.group.Group;
+import io.balsa.client.Admin;
+import io.balsa.client.AdminException;
+import io.balsa.node.GroupMembers;
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.spi.Membership;
+
+/** Lets the shared commands reach a group through its client ports. */
+record RemoteGroup(Admin admin, Duration timeout) implements Group {
+    @Override
+    public GroupMembers list() {
+        return GroupMembers.of(admin.leaderStatus(timeout));
+    }
+
+    @Override
+    public GroupMembers apply(Change change) {
+        membersAfter(admin.change(change, timeout));
+        try {
+            return list();
+        } catch (AdminException e) {
+            throw new AdminException("the change is complete, but the members cannot be listed: " + e.getMessage(),
+                false);
+        }
+    }
+
+    @Override
+    public GroupMembers handOver(OptionalInt to) {
+        admin.handOver(to, timeout).ifPresent(failure -> {
+            throw new UsageException(failure);
+        });
+        return list();
+    }
+
+    /** Returns the members after a change, or throws what gives the command its exit status. */
+    static Membership membersAfter(ChangeOutcome outcome) {
+        return switch (outcome) {
+            case ChangeOutcome.Done done -> done.members();
+            case ChangeOutcome.Refused refused -> throw new UsageException(refused.reason());
+            case ChangeOutcome.NotLeader none -> throw new AdminException("nothing was changed: none leads", false);
+            case ChangeOutcome.Unknown unknown -> throw new AdminException("the change is not confirmed, and may go on"
+                + " or be complete; see 'group member list', and repeat it if it is still wanted", false);
+        };
+    }
+}
