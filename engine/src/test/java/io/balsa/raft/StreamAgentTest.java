@@ -197,7 +197,7 @@ class StreamAgentTest {
         final Thread caller =
             Thread.ofPlatform().daemon().start(() -> late.complete(stream.submitAsync(new byte[0], FOREVER).join()));
         while (caller.isAlive() && caller.getState() != Thread.State.TIMED_WAITING) {
-            Thread.yield();
+            caller.join(1);
         }
         agent.stop("stopped");
         caller.join();

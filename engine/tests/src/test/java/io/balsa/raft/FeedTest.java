@@ -194,7 +194,7 @@ class FeedTest {
         members.forEach(member -> member.setClock(1_000_000));
         start(id -> members.get(id - 1));
         for (int step = 1; step <= 5; step++) {
-            final long clockMs = 1_000_000 + 5_000 * step;
+            final long clockMs = 1_000_000 + 5_000L * step;
             members.forEach(member -> member.setClock(clockMs));
             group.agent(1).offer(new UnsafeBuffer(new byte[] {(byte) (25 * step)}), 0, 1, new AgentGroup.Answers());
             group.runsFor(100);

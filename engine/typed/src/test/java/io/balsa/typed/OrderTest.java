@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A stream and the feed over real sockets and disks. */
 @Timeout(300)
 class OrderTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     private Path dir;

@@ -63,7 +63,7 @@ final class SimFeeds<R> implements SimWorkload<R> {
             });
         }
         // The last consumer asks least often, and so lags.
-        final Consumer consumer = consumers.get(Math.min(random.nextInt(CONSUMERS), random.nextInt(CONSUMERS)));
+        final Consumer consumer = consumers.get(random.nextInt(1 + random.nextInt(CONSUMERS)));
         if (random.nextInt(20) == 0) {
             consumer.position = consumer.stored;
         }
