@@ -10,6 +10,7 @@ import io.balsa.raft.RaftNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
@@ -98,25 +99,26 @@ public class FeedRate {
         @Param
         public Pace consumer;
 
-        private volatile boolean running = true;
+        private volatile boolean running;
+        private Feed.Position position = Feed.Position.START;
         private CompletableFuture<Void> ended;
 
-        @Setup
+        @Setup(Level.Iteration)
         public void start(Leader leader) {
+            running = true;
             ended = CompletableFuture.runAsync(() -> follow(leader.node()),
                 task -> Thread.ofPlatform().daemon().name("consumer").start(task));
         }
 
         private void follow(RaftNode<Void> node) {
-            Feed.Position position = Feed.Position.START;
-            for (boolean asks = consumer != Pace.NONE; asks; asks = running && consumer == Pace.LIVE) {
+            while (running && (consumer == Pace.LIVE || (consumer == Pace.STALLED && position.index() == 0))) {
                 position = batch(node, position, Duration.ofMillis(100)).next();
             }
         }
 
-        /** Fails the run if the consumer fell behind the log. It names the leader so that JMH closes that later. */
-        @TearDown
-        public void stop(Leader leader) {
+        /** Fails the run if the consumer fell behind the log. */
+        @TearDown(Level.Iteration)
+        public void stop() {
             running = false;
             ended.join();
         }
