@@ -175,7 +175,7 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Returns what the group has applied after a position, as {@link io.balsa.raft.RaftNode#feed} does;
      * {@link Feed#map} decodes the commands. While there is nothing new it waits, and after {@code timeout} the batch
-     * is empty. It is {@link Feed.Gone} only when every member that answers says so.
+     * is empty. One member's {@link Feed.Gone} counts once all have said so, or no other has served in time.
      *
      * @param maxBytes how much of the log one batch covers, up to 1 MiB; a longer command comes alone
      * @throws RaftException when the ports refuse, or none has answered two seconds after {@code timeout}

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -13,10 +14,15 @@ import io.balsa.raft.spi.RaftException;
 
 /**
  * Checks each request of a port, and passes it to the handler of its group and operation. Any bytes get an answer,
- * and none make it throw. It has no thread and keeps nothing between requests.
+ * and none make it throw. It has no thread, and bounds the memory of the requests under way.
  */
 public final class Dispatcher {
+    /** The requests under way have so many bytes at most, each counted with {@link #BYTES_BESIDE}. */
+    private static final long MOST_BYTES = 32 << 20;
+    private static final int BYTES_BESIDE = 512;
+
     private final Map<String, ServedGroup> groups;
+    private final AtomicLong heldBytes = new AtomicLong();
 
     /** Serves groups whose names differ. */
     public Dispatcher(Collection<ServedGroup> served) {
@@ -49,9 +55,15 @@ public final class Dispatcher {
             reply.accept(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
                 + offer.operation().right() + " on group " + group.name()
                 + "; add it in the members' file of client keys")).encode());
+        } else if (heldBytes.get() >= MOST_BYTES) {
+            reply.accept(group.answer(Result.elsewhere("too many requests are under way at its port")).encode());
         } else {
-            begin(group, offer.handler(), request).whenComplete((result, thrown) ->
-                reply.accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode()));
+            final int held = BYTES_BESIDE + bytes.length;
+            heldBytes.addAndGet(held);
+            begin(group, offer.handler(), request).whenComplete((result, thrown) -> {
+                heldBytes.addAndGet(-held);
+                reply.accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode());
+            });
         }
     }
 

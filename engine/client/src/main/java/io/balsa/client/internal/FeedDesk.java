@@ -3,6 +3,7 @@ package io.balsa.client.internal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.raft.Feed;
 import io.balsa.raft.spi.RaftException;
@@ -12,8 +13,12 @@ import org.jspecify.annotations.Nullable;
 public final class FeedDesk {
     /** A batch covers this much of the log at most, or one longer command. Either fits one message. */
     private static final int MOST_BYTES = 1 << 20;
+    /** The member gathers all batches side by side, so a new request gets its share of this many bytes. */
+    private static final int SHARED_BYTES = 4 << 20;
+    private static final int MOST_REQUESTS = 1024;
 
     private final LocalMember<?> member;
+    private final AtomicInteger underWay = new AtomicInteger();
 
     private FeedDesk(LocalMember<?> member) {
         this.member = member;
@@ -26,10 +31,17 @@ public final class FeedDesk {
 
     private CompletableFuture<Result> handle(PortRequest request) {
         final FeedMessages.Asked asked = FeedMessages.readRequest(request.body());
+        if (underWay.get() >= MOST_REQUESTS) {
+            return CompletableFuture.completedFuture(Result.elsewhere(MOST_REQUESTS + " consumers wait at its port"));
+        }
+        final int share = Math.min(MOST_BYTES, SHARED_BYTES / underWay.incrementAndGet());
+        final int maxBytes = Math.min(asked.maxBytes(), share);
         // The client takes a member for lost after an election timeout of silence.
         final long waitNs = Math.min(asked.waitNs(), member.config().electionTimeout().toNanos() / 2);
-        return member.feed(asked.position(), Math.min(asked.maxBytes(), MOST_BYTES), Duration.ofNanos(waitNs))
-            .handle(this::result);
+        return member.feed(asked.position(), maxBytes, Duration.ofNanos(waitNs)).handle((feed, thrown) -> {
+            underWay.decrementAndGet();
+            return result(feed, thrown);
+        });
     }
 
     private Result result(@Nullable Feed<byte[]> feed, @Nullable Throwable thrown) {

@@ -119,7 +119,7 @@ public final class Requester {
             this.operation = operation;
             this.body = body;
             this.only = only;
-            this.timeoutNs = timeoutNs;
+            this.timeoutNs = Math.max(0, timeoutNs);
             asked = only.orElse(ports.preferred());
             failover = new Failover<>(this::candidates, asked, ports.electionTimeoutNs(), startNs);
         }
@@ -226,7 +226,7 @@ public final class Requester {
 
         private void giveUp() {
             final Response refusal = lastRefusal;
-            final String within = " within " + Math.max(0, timeoutNs) / 1_000_000 + " ms";
+            final String within = " within " + timeoutNs / 1_000_000 + " ms";
             if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
                     + " answered" + within + "; check that members serve there, and that they know this client's key"));

@@ -5,7 +5,7 @@ import io.balsa.raft.spi.RaftException;
 
 /**
  * Ends a client's request. A result of {@link Result.Status#ELSEWHERE} says that the time ran out or the client was
- * closed; some member may have carried out the operation then.
+ * closed; a refusal speaks for one member. Either way another member may have carried out the operation.
  *
  * @param member the port that gave the result, or was asked last
  */

@@ -1,0 +1,339 @@
+package io.balsa.client.internal;
+
+import static io.balsa.client.internal.ScriptedMember.TIMEOUT_NS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.Endpoint;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.Feed;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Reading;
+import io.balsa.raft.StreamAgent;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.SubmitOutcome.Cause;
+import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.testkit.Schedule;
+import org.junit.jupiter.api.Test;
+
+/** Plays a client against the ports a, b and c in virtual time. At first a leads, and the others name it. */
+class ClientAgentTest {
+    private static final long HOP_NS = 1_000_000;
+    private static final long LONG_NS = 20 * TIMEOUT_NS;
+    private static final long CLUSTER = 5;
+
+    private final Schedule schedule = new Schedule();
+    /** A port that is missing here is silent. */
+    private final Map<String, ScriptedMember> ports = new HashMap<>();
+    private final ScriptedMember a = start("a", CLUSTER);
+    private final ScriptedMember b = start("b", CLUSTER);
+    private final ScriptedMember c = start("c", CLUSTER);
+    private final List<String> asked = new ArrayList<>();
+    private boolean transferring;
+    private ClientAgent agent = client("a", "b", "c");
+
+    ClientAgentTest() {
+        b.follow("a:1");
+        c.follow("a:1");
+    }
+
+    private ScriptedMember start(String host, long clusterId) {
+        ports.put(host, new ScriptedMember(clusterId, Codec.of(Codec.STRING::encode, bytes -> {
+            final String command = Codec.STRING.decode(bytes);
+            return command.equals("bad") ? null : command;
+        })));
+        return ports.get(host);
+    }
+
+    private ClientAgent client(String... hosts) {
+        return new ClientAgent(List.of(hosts).stream().map(host -> new Endpoint(host, 1)).toList(),
+            ScriptedMember.GROUP, new Wire() {
+                @Override
+                public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+                    asked.add(port.host());
+                    schedule.after(HOP_NS, () -> Optional.ofNullable(ports.get(port.host()))
+                        .ifPresent(member -> member.ask(ClientGrant.WITHOUT_KEYS, request).thenAccept(onAnswer)));
+                    return () -> {};
+                }
+
+                @Override
+                public boolean isTransferring() {
+                    return transferring;
+                }
+            }, schedule::now);
+    }
+
+    private <T> CompletableFuture<T> await(CompletableFuture<T> outcome) {
+        final long endNs = schedule.now() + 10 * LONG_NS;
+        for (agent.doWork(); !outcome.isDone(); agent.doWork()) {
+            assertTrue(schedule.now() < endNs, "it hangs");
+            schedule.runNext(Math.min(endNs, agent.dueNs()));
+        }
+        return outcome;
+    }
+
+    private CompletableFuture<LookOutcome.Seen<byte[]>> query(Reading reading) {
+        asked.clear();
+        return await(agent.query("echo", new byte[] {'x'}, reading, LONG_NS));
+    }
+
+    private StreamAgent<String> stream() {
+        final StreamAgent<String> stream = await(agent.openStream(Codec.STRING, LONG_NS)).join();
+        asked.clear();
+        return stream;
+    }
+
+    private CompletableFuture<SubmitOutcome<String>> submit(StreamAgent<String> stream, String command) {
+        return stream.submit(Codec.STRING.encode(command), Duration.ofNanos(LONG_NS));
+    }
+
+    private static void assertFails(String words, CompletableFuture<?> outcome) {
+        final String message = outcome.exceptionNow().getMessage();
+        assertTrue(message.contains(words) && message.lines().count() == 1, message);
+    }
+
+    @Test
+    void eachReadingReachesTheMember() {
+        final List<Reading> all = List.of(Reading.LEADER, Reading.LEASE, Reading.ANYWHERE,
+            Reading.atMost(Duration.ofMillis(7)), Reading.STALE);
+        all.forEach(reading -> assertArrayEquals(new byte[] {'x'}, query(reading).join().value()));
+        assertEquals(all, a.readings);
+        assertNull(await(agent.query("echo", new byte[0], Reading.STALE, LONG_NS)).join().value());
+    }
+
+    @Test
+    void aFollowerLeadsTheClientToAPortThatItWasNotGiven() {
+        agent = client("b");
+        query(Reading.LEADER).join();
+        assertEquals(List.of("b", "a"), asked);
+        assertEquals(2 * HOP_NS, schedule.now());
+        query(Reading.STALE).join();
+        assertEquals(List.of("a"), asked);
+    }
+
+    @Test
+    void withoutAdvertisedPortsTheClientMovesOnUntilItMeetsTheLeader() {
+        b.follow("");
+        c.follow("");
+        agent = client("b", "c", "a");
+        for (final String expected : List.of("b", "c", "a", "a")) {
+            query(Reading.ANYWHERE).join();
+            assertEquals(List.of(expected), asked);
+        }
+    }
+
+    @Test
+    void aLeaderThatOnlyTheClientCannotReachCostsOneTimeout() {
+        ports.remove("a");
+        for (int i = 0; i < 10; i++) {
+            query(Reading.ANYWHERE).join();
+        }
+        assertEquals(TIMEOUT_NS + 10 * HOP_NS, schedule.now());
+    }
+
+    @Test
+    void theGapAfterTheLeadersDeathIsBelowThreeTimeouts() {
+        query(Reading.LEADER).join();
+        final long diedNs = schedule.now();
+        ports.remove("a");
+        schedule.after(2 * TIMEOUT_NS, () -> { // the latest end of an election; until then both name the dead leader
+            c.leadership = a.leadership;
+            b.follow("c:1");
+        });
+        query(Reading.LEADER).join();
+        assertTrue(schedule.now() - diedNs < 2.5 * TIMEOUT_NS, asked + " took " + (schedule.now() - diedNs));
+    }
+
+    @Test
+    void aLongAnswerOnItsWayIsWaitedFor() {
+        ports.remove("a");
+        transferring = true;
+        schedule.after(5 * TIMEOUT_NS - HOP_NS, () -> transferring = false);
+        query(Reading.ANYWHERE).join();
+        assertEquals(List.of("a", "b"), asked);
+        assertEquals(5 * TIMEOUT_NS + HOP_NS, schedule.now());
+    }
+
+    @Test
+    void aStaleQueryPassesOverAMemberThatIsBehindAnEarlierAnswer() {
+        await(submit(stream(), "one"));
+        ports.remove("a");
+        b.index = 100;
+        c.index = 101;
+        assertEquals(101, query(Reading.STALE).join().index());
+    }
+
+    @Test
+    void aRestoredGroupRefusesBeforeItSubmits() {
+        final StreamAgent<String> stream = stream();
+        final List<ScriptedMember> restored = List.of(start("a", 6), start("b", 6), start("c", 6));
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.STOPPED), await(submit(stream, "one")).join());
+        assertTrue(stream.failure().orElseThrow().contains("has cluster id 6, and this client began with 5"));
+        restored.forEach(member -> assertEquals(List.of(), member.submitted));
+    }
+
+    @Test
+    void aLateAnswerOfAnotherClusterCountsForNothing() {
+        final CompletableFuture<Feed<byte[]>> late = new CompletableFuture<>();
+        start("a", 6).feeds = position -> late;
+        b.feeds = position -> new CompletableFuture<>();
+        c.feeds = b.feeds;
+        final CompletableFuture<Feed<byte[]>> feed = agent.feed(Feed.Position.START, 100, 0);
+        await(agent.requester().askOnly(new Endpoint("b", 1), PortOperation.OPEN_STREAM, new byte[0], LONG_NS));
+        late.complete(new Feed.Batch<>(List.of(), new Feed.Position(6, 3, 1)));
+        assertFalse(feed.isDone());
+    }
+
+    @Test
+    void onePortOfAnotherGroupEndsNothing() {
+        final StreamAgent<String> stream = stream();
+        start("a", 6);
+        assertEquals("one", await(submit(stream, "one")).join().orElseThrow());
+    }
+
+    @Test
+    void whatCannotBeServedSaysWhy() {
+        assertFails("answers no query sum", await(agent.query("sum", new byte[0], Reading.STALE, LONG_NS)));
+        assertTrue(schedule.now() < TIMEOUT_NS);
+        assertFails("cannot be read", await(agent.query("repeat", new byte[0], Reading.STALE, LONG_NS)));
+        assertFails("query repeat threw", await(agent.query("repeat", Codec.LONG.encode(-1L), Reading.STALE, LONG_NS)));
+        assertFails("ask for less", await(agent.query("repeat", Codec.LONG.encode(5L << 20), Reading.STALE, LONG_NS)));
+        assertFails("is too long", await(agent.query("echo", new byte[5 << 20], Reading.STALE, LONG_NS)));
+        ports.values().forEach(member -> member.leadership = new Leadership(0, 1, 0, "", Levels.EXACT_RECORDS));
+        assertFails("member upgrade", await(agent.openStream(Codec.STRING, LONG_NS)));
+        ports.clear();
+        assertFails("no port of [a:1, b:1, c:1] answered within 6000 ms", query(Reading.STALE));
+        agent.end("the client is closed");
+        assertFails("the client is closed", query(Reading.STALE));
+    }
+
+    @Test
+    void aFullWindowLeavesInFewRequests() {
+        final StreamAgent<String> stream = stream();
+        final List<CompletableFuture<SubmitOutcome<String>>> outcomes = new ArrayList<>();
+        for (int i = 0; i < StreamAgent.WINDOW; i++) {
+            outcomes.add(submit(stream, "c" + i));
+            agent.doWork();
+        }
+        await(outcomes.getLast());
+        assertEquals(5, asked.size());
+        assertEquals(LongStream.rangeClosed(1, StreamAgent.WINDOW).boxed().toList(),
+            a.submitted.stream().map(CommandId::sequence).toList());
+        IntStream.range(0, outcomes.size()).forEach(i -> assertEquals("c" + i, outcomes.get(i).join().orElseThrow()));
+    }
+
+    @Test
+    void aMembersRejectionOnlyMeansTryElsewhere() {
+        final StreamAgent<String> stream = stream();
+        a.outcomes = (id, command) -> new SubmitOutcome.Rejected<>(Reason.STOPPED);
+        assertEquals(new SubmitOutcome.Applied<>(101, "one"), await(submit(stream, "one")).join());
+        assertEquals(List.of("a", "b"), asked);
+    }
+
+    @Test
+    void commandsBehindTheAnsweredOnesAreSentAgain() {
+        final StreamAgent<String> stream = stream();
+        a.outcomes = (id, command) -> a.submitted.size() == 2 ? new SubmitOutcome.Rejected<>(Reason.OVERLOADED)
+            : b.outcomes.apply(id, command);
+        submit(stream, "one");
+        final CompletableFuture<SubmitOutcome<String>> two = submit(stream, "two");
+        await(submit(stream, "three"));
+        assertEquals("two", two.join().orElseThrow());
+        assertEquals(List.of(1L, 2L, 2L, 3L), a.submitted.stream().map(CommandId::sequence).toList());
+    }
+
+    @Test
+    void aRepetitionLeavesOutWhatIsAnsweredAndKeepsTheSequences() {
+        final StreamAgent<String> stream = stream();
+        final List<String> names = List.of("1", "2", "3", "4", "5", "6");
+        ports.clear();
+        submit(stream, "1");
+        submit(stream, "2");
+        submit(stream, "3");
+        submit(stream, "4");
+        agent.doWork(); // this batch is lost
+        schedule.runNext(schedule.now() + HOP_NS);
+        ports.put("a", a);
+        await(submit(stream, "5")); // answered, as if a copy of the first batch had been applied
+        a.outcomes = (id, command) -> a.submitted.size() == 2 ? new SubmitOutcome.Unknown<>(Cause.TIMEOUT)
+            : b.outcomes.apply(id, command);
+        assertEquals(new SubmitOutcome.Applied<>(106, "6"), await(submit(stream, "6")).join());
+        for (int i = 0; i < a.submitted.size(); i++) {
+            assertEquals(names.get((int) a.submitted.get(i).sequence() - 1), Codec.STRING.decode(a.commands.get(i)));
+        }
+    }
+
+    @Test
+    void anExpiredSessionEndsTheStream() {
+        final StreamAgent<String> stream = stream();
+        a.outcomes = (id, command) -> new SubmitOutcome.Unknown<>(Cause.SESSION_EXPIRED);
+        submit(stream, "one");
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.SESSION_EXPIRED), await(submit(stream, "two")).join());
+        assertTrue(stream.hasEnded());
+    }
+
+    @Test
+    void aCommandThatThePortCannotReadEndsTheStreamAndReachesNoLog() {
+        final StreamAgent<String> stream = stream();
+        final CompletableFuture<SubmitOutcome<String>> before = submit(stream, "one");
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.STOPPED), await(submit(stream, "bad")).join());
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.STOPPED), before.join());
+        assertTrue(stream.failure().orElseThrow().contains("a command cannot be read"));
+        assertEquals(List.of(), a.submitted);
+    }
+
+    @Test
+    void repliesThatFillSeveralMessagesArriveAndOneThatFitsNoneIsGone() {
+        final StreamAgent<String> stream = stream();
+        a.outcomes = (id, command) -> new SubmitOutcome.Applied<>(id.sequence(),
+            command.length == 0 ? null : "x".repeat((command[0] - '0') << 20));
+        final List<CompletableFuture<SubmitOutcome<String>>> outcomes =
+            List.of(submit(stream, "3"), submit(stream, "2"), submit(stream, "5"), submit(stream, ""));
+        assertEquals(new SubmitOutcome.Applied<>(4, null), await(outcomes.getLast()).join());
+        assertEquals(3 << 20, outcomes.get(0).join().orElseThrow().length());
+        assertEquals(2 << 20, outcomes.get(1).join().orElseThrow().length());
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.REPLY_GONE), outcomes.get(2).join());
+    }
+
+    @Test
+    void theFeedIsGoneOnlyWhereNoMemberHasIt() {
+        final Feed.Batch<byte[]> batch =
+            new Feed.Batch<>(List.of(new Feed.Time<>(3, 1, 2, 4)), new Feed.Position(CLUSTER, 3, 1));
+        a.feeds = position -> completedFuture(new Feed.Gone<>("compacted"));
+        b.feeds = a.feeds;
+        c.feeds = position -> completedFuture(batch);
+        assertEquals(batch, await(agent.feed(Feed.Position.START, 100, LONG_NS)).join());
+        c.feeds = a.feeds;
+        assertEquals(new Feed.Gone<>("compacted"), await(agent.feed(Feed.Position.START, 100, LONG_NS)).join());
+        assertTrue(schedule.now() < 2 * TIMEOUT_NS);
+        ports.remove("c");
+        assertEquals(new Feed.Gone<>("compacted"), await(agent.feed(Feed.Position.START, 100, 0)).join());
+    }
+
+    @Test
+    void aConsumerThatIsAheadWaitsAndHoldsNoQueryUp() {
+        final Feed.Position ahead = Feed.Position.after(1000);
+        assertEquals(new Feed.Batch<>(List.of(), ahead), await(agent.feed(ahead, 100, TIMEOUT_NS)).join());
+        assertEquals(TIMEOUT_NS, schedule.now());
+        assertEquals(10, query(Reading.STALE).join().index());
+    }
+}

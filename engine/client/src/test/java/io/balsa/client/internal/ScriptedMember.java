@@ -1,0 +1,104 @@
+package io.balsa.client.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.balsa.aeron.ClientGrant;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.Feed;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
+
+/** A member behind the real core of a port, whose answers a test sets. By default it leads, and echoes commands. */
+final class ScriptedMember implements LocalMember<String> {
+    static final String GROUP = "tally";
+    static final long TIMEOUT_NS = 300_000_000;
+
+    final List<CommandId> submitted = new ArrayList<>();
+    final List<byte[]> commands = new ArrayList<>();
+    final List<Reading> readings = new ArrayList<>();
+    final List<Integer> feedBytes = new ArrayList<>();
+    Leadership leadership = new Leadership(0, 1, 0, "", Levels.newest());
+    long index = 10;
+    boolean readsHang;
+    BiFunction<CommandId, byte[], SubmitOutcome<String>> outcomes =
+        (id, command) -> new SubmitOutcome.Applied<>(100 + id.sequence(), Codec.STRING.decode(command));
+    Function<Feed.Position, CompletableFuture<Feed<byte[]>>> feeds =
+        position -> completedFuture(new Feed.Batch<>(List.of(), position));
+
+    private final Dispatcher dispatcher;
+
+    ScriptedMember(long clusterId, Codec<?> check) {
+        final ServedGroup group =
+            new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership, true);
+        final QueryDesk queries = new QueryDesk(group, this);
+        queries.add("echo", Codec.STRING, Codec.STRING, text -> text.isEmpty() ? null : text);
+        queries.add("repeat", Codec.LONG, Codec.STRING, count -> "x".repeat(count.intValue()));
+        CommandDesk.serve(group, this, check, Codec.STRING);
+        FeedDesk.serve(group, this);
+        dispatcher = new Dispatcher(List.of(group));
+    }
+
+    /** Makes it a follower of the leader with this advertised address. */
+    void follow(String address) {
+        leadership = new Leadership(0, 1, 1, address, Levels.newest());
+    }
+
+    CompletableFuture<byte[]> ask(ClientGrant grant, byte[] request) {
+        final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        dispatcher.onRequest(grant, request, answer::complete);
+        return answer;
+    }
+
+    @Override
+    public RaftConfig config() {
+        return RaftConfig.of(0, List.of(0));
+    }
+
+    @Override
+    public Leadership leadership() {
+        return leadership;
+    }
+
+    @Override
+    public <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading) {
+        readings.add(reading);
+        if (readsHang) {
+            return new CompletableFuture<>();
+        }
+        return completedFuture(reading.maxAgeNs() < 0 && !leadership.leads()
+            ? new LookOutcome.NotReadable<>(Outcome.Reason.NOT_LEADER, leadership.leaderId())
+            : new LookOutcome.Seen<>(index, function.get()));
+    }
+
+    @Override
+    public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
+        return completedFuture(new SubmitOutcome.Applied<>(index, 77L));
+    }
+
+    @Override
+    public CompletableFuture<SubmitOutcome<String>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
+        submitted.add(id);
+        commands.add(command);
+        return completedFuture(outcomes.apply(id, command));
+    }
+
+    @Override
+    public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout) {
+        feedBytes.add(maxBytes);
+        return feeds.apply(position);
+    }
+}
