@@ -657,7 +657,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- the Spring Boot service of engine/example/spring: -Pspring verify -pl engine/typed -am -->
+      <!-- the Spring Boot service of engine/example/spring: -Pspring verify -pl engine/client -am -->
       <id>spring</id>
       <properties>
         <test.groups>spring</test.groups>

@@ -27,6 +27,19 @@
   <build>
     <plugins>
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- for the test that builds the example with a second Maven -->
+          <systemPropertyVariables>
+            <balsa.version>${project.version}</balsa.version>
+            <outer.maven>${maven.home}</outer.maven>
+            <outer.mode>offline=${settings.offline}</outer.mode>
+            <outer.repository>${settings.localRepository}</outer.repository>
+            <outer.settings>${session.request.userSettingsFile.path}</outer.settings>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 
@@ -38,6 +51,13 @@
       <dependencies>
         <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- so that the monitor's jar is built before the Spring Boot example needs it -->
+      <id>spring</id>
+      <dependencies>
+        <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

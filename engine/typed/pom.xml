@@ -25,32 +25,4 @@
     <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- for the test that builds the example with a second Maven -->
-          <systemPropertyVariables>
-            <balsa.version>${project.version}</balsa.version>
-            <outer.maven>${maven.home}</outer.maven>
-            <outer.mode>offline=${settings.offline}</outer.mode>
-            <outer.repository>${settings.localRepository}</outer.repository>
-            <outer.settings>${session.request.userSettingsFile.path}</outer.settings>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <profile>
-      <!-- so that the monitor's jar is built before the Spring Boot example needs it -->
-      <id>spring</id>
-      <dependencies>
-        <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -11,6 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import io.balsa.node.BalsaNode;
+import io.balsa.node.LocalGroup;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.RaftEvent;
@@ -69,6 +70,16 @@ class TallyTest {
             long sum = stream.submitAsync(new Add("ada", -3), timeout).join().orElseThrow(); // always the second
             stream.close();
             assertEquals(2, sum);
+        }
+    }
+
+    @Test
+    void aGroupInOneProcess(@TempDir Path dir) {
+        LocalGroup<TypedNode<Command, Long>> group = LocalGroup.start(3, dir, one -> TypedNode.start(one, new Tally()));
+        try (group) {
+            assertEquals(5, group.member(0).submit(new Add("ada", 5), timeout).orElseThrow());
+            group.stop(0);
+            assertEquals(7, group.member(1).submit(new Add("ada", 2), timeout).orElseThrow());
         }
     }
 

@@ -103,6 +103,8 @@ final class CommandsTest {
             final String word = words.next();
             if (word.equals("-pl")) {
                 assertDeclared("module", words.next());
+            } else if (word.equals("-f")) {
+                assertTrue(Files.exists(Page.ROOT.resolve(words.next()).resolve("pom.xml")), "-f names a project");
             } else if (word.startsWith("-P")) {
                 assertDeclared("id", word.substring(2));
             } else if (word.matches("-D(it\\.)?test=(?!none).*")) {

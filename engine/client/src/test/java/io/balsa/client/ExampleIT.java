@@ -1,4 +1,4 @@
-package io.balsa.typed;
+package io.balsa.client;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -36,8 +36,9 @@ class ExampleIT {
     @Test
     @Tag("slow")
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
-        final String said = build("engine/example", LIBRARIES, "test");
-        assertTrue(said.contains("Tests run: 8, Failures: 0, Errors: 0, Skipped: 0"), said);
+        final String said =
+            build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
+        assertTrue(said.contains("Tests run: 10, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     @Test

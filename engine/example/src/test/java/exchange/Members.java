@@ -1,0 +1,55 @@
+package exchange;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.raft.testkit.FreePorts;
+
+/** Runs the three members of the exchange as processes, on free ports. Each writes a log beside its directory. */
+final class Members implements AutoCloseable {
+    final int firstPort = FreePorts.neighbours(9);
+    private final Process[] processes = new Process[3];
+    private final Thread atExit = new Thread(this::killAll);
+    private final Path dir;
+
+    Members(Path dir) throws IOException {
+        this.dir = dir;
+        Runtime.getRuntime().addShutdownHook(atExit);
+        for (int id = 0; id < processes.length; id++) {
+            start(id, "new");
+        }
+    }
+
+    void start(int id, String... last) throws IOException {
+        final List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(flag -> flag.matches("--(add|enable)-.*|-Dsun\\.misc\\..*")).forEach(command::add);
+        command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+            Exchange.class.getName(), "" + id, dir.resolve("member" + id).toString(), "" + firstPort));
+        command.addAll(List.of(last));
+        processes[id] = new ProcessBuilder(command).redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(dir.resolve("member" + id + ".log").toFile())).start();
+    }
+
+    /** Sends SIGKILL, and waits for the end. */
+    void kill(int id) {
+        if (processes[id] != null) {
+            processes[id].destroyForcibly().onExit().join();
+        }
+    }
+
+    private void killAll() {
+        for (int id = 0; id < processes.length; id++) {
+            kill(id);
+        }
+    }
+
+    @Override
+    public void close() {
+        killAll();
+        Runtime.getRuntime().removeShutdownHook(atExit);
+    }
+}
