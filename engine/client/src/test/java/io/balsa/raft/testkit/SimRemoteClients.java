@@ -50,7 +50,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
     private final List<Client> clients;
     private boolean stopped;
 
-    private SimRemoteClients(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies) {
+    SimRemoteClients(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies) {
         this.cluster = cluster;
         this.streams = streams;
         this.replies = replies;
@@ -220,6 +220,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 world.applied().holdsState(-1, seen.index(), Codec.LONG.decode(seen.value()));
                 answeredIndex = Math.max(answeredIndex, seen.index());
                 queries++;
+                world.count(Milestone.REMOTE_QUERY, 1);
             });
         }
 
@@ -243,6 +244,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                     case Feed.Batch<byte[]> batch -> {
                         feeds.onBatch(-1, Long.MAX_VALUE, position, batch);
                         position = batch.next();
+                        world.count(Milestone.REMOTE_FEED_ENTRY, batch.entries().size());
                         batch.entries().forEach(entry -> answeredIndex = Math.max(answeredIndex, entry.index()));
                     }
                     case Feed.Gone<byte[]> gone -> position = Feed.Position.after(seenIndex());

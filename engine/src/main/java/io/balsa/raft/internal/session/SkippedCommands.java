@@ -3,6 +3,7 @@ package io.balsa.raft.internal.session;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 
 import io.balsa.raft.spi.StateHash;
 
@@ -21,9 +22,9 @@ final class SkippedCommands {
 
     private static final long OPEN = Long.MAX_VALUE;
 
-    /** Two rings, whose oldest range is at {@link #oldest}. */
-    private final long[] starts = new long[MOST];
-    private final long[] ends = new long[MOST];
+    /** Two rings, whose oldest range is at {@link #oldest}. They grow, since each checkpoint copies them. */
+    private long[] starts = new long[8];
+    private long[] ends = new long[8];
     private int oldest;
     private int count;
     private boolean isSkipping;
@@ -61,6 +62,9 @@ final class SkippedCommands {
             knownFrom = ends[oldest] - 1;
             oldest = slot(1);
             count--;
+        } else if (count == starts.length) { // the rings turn only at their full size
+            starts = Arrays.copyOf(starts, 2 * count);
+            ends = Arrays.copyOf(ends, 2 * count);
         }
         starts[slot(count)] = start;
         ends[slot(count++)] = end;

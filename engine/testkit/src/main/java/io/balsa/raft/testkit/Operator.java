@@ -210,6 +210,7 @@ final class Operator<R> {
             process.agent().handOver(to).thenAccept(why -> {
                 process.onAnswered();
                 handedOver += why.isEmpty() ? 1 : 0;
+                world.count(Milestone.HAND_OVER_ON_REQUEST, why.isEmpty() ? 1 : 0);
                 world.note(node.id(), "says of that: ", why.orElse("done"));
             });
         });
@@ -266,6 +267,7 @@ final class Operator<R> {
                 world.note(node.id(), "says of " + change + ": ", told);
                 if (told instanceof ChangeOutcome.Done end) {
                     done++;
+                    world.count(Milestone.CHANGE_OF_MEMBERS, end.index() > toldIndex ? 1 : 0);
                     toldIndex = Math.max(toldIndex, end.index());
                     if (process.agent().leadership().leads()) { // a follower may be told before its log has the entry
                         world.onCommitted(node, end.index());

@@ -13,7 +13,7 @@ import io.balsa.raft.spi.Durability;
 /**
  * What a seed decides before the first event: the group, its configuration, its world and its load.
  *
- * @param tickNs        how often an idle node runs its duty cycle
+ * @param tickNs        how often an idle node runs its duty cycle; 0 where it sleeps as long as it may
  * @param pendingBytes  how many bytes of unforced commands a log holds
  * @param meanOfferNs   mean time between operations of clients
  * @param readShare     how many of them are reads
@@ -61,6 +61,21 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             Faults.draw(random, timeoutNs).withSnapshots(Faults.Snapshots.draw(sizes)), durability,
             newcomers, timeoutNs * (1 + new SplittableRandom(Mix.in(seed, 2)).nextInt(12)),
             mayHaveLink && links.nextInt(4) == 0 ? Optional.of(SimLink.draw(links, timeoutNs / 3)) : Optional.empty());
+    }
+
+    /**
+     * Returns a cheaper plan for many kinds of clients at once: a shorter run with shorter commands, in which each kind
+     * calls less often. Nodes sleep between their cycles, except in one run of sixteen.
+     */
+    Plan brief() {
+        final RandomGenerator random = new SplittableRandom(Mix.in(seed, 7));
+        return new Plan(seed, members, electionTimeout, electionTimeout.dividedBy(3 + random.nextInt(3)), preVote,
+            checkQuorum,
+            Math.min(maxCommandBytes, (4 << 10) - 64), windowBytes, maxPending, controlFrame,
+            Math.min(appendFrame, 8 << 10), controlWindow, appendWindow, random.nextInt(16) == 0 ? 4 * tickNs : 0,
+            pendingBytes, timeoutNs() / (1 + random.nextInt(4)), readShare, burst, snapshotEveryBytes, keepLogBytes,
+            timeoutNs() * (12 + random.nextInt(20)), faults, durability, newcomers, meanChangeNs / 2,
+            random.nextBoolean() ? link : Optional.empty());
     }
 
     SimWorld.Setup setup() {

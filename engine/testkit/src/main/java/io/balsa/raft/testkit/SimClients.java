@@ -152,6 +152,7 @@ final class SimClients<R> {
             ? new Wanted(Reading.LEASE, cluster.leases().orElseThrow().isWaived() ? 0 : reads.onAsked())
             : readings ? draw() : new Wanted(Reading.LEADER, reads.onAsked());
         final Read read = new Read(node, process, wanted.floor);
+        world.count(Milestone.READ_UNDER_LEASE, byLease && cluster.leases().orElseThrow().isHeldBy(node) ? 1 : 0);
         process.rouse();
         if (process.agent().offerRead(wanted.reading, read) == RaftNode.ACCEPTED) {
             process.onAccepted();

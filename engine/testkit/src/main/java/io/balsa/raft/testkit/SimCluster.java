@@ -49,8 +49,9 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink) {
         this.simulation = simulation;
         final SplittableRandom random = new SplittableRandom(seed);
-        this.plan = Plan.draw(seed, random.split(), simulation.groupSizes(), simulation.durability(),
+        final Plan drawn = Plan.draw(seed, random.split(), simulation.groupSizes(), simulation.durability(),
             simulation.newcomers(), mayHaveLink);
+        this.plan = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn) : drawn;
         this.transcript = new Transcript(transcribed);
         this.world = new SimWorld<>(plan.setup(), simulation.machine(), random, plan.faults(), transcript, this);
         this.schedule = world.schedule();
@@ -60,7 +61,8 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.nemesis = new Nemesis<>(this, random.split(), plan.faults().strikes());
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));
-        this.sessions = simulation.replies().map(codec -> new SimSessions<>(world, plan, clients, codec));
+        this.sessions = simulation.replies().map(codec -> new SimSessions<>(world, plan, clients, codec,
+            simulation.features().contains(Simulation.Feature.STREAMS)));
         this.leases = simulation.features().contains(Simulation.Feature.LEASES)
             ? Optional.of(new SimLeases<>(world, random.split(), plan.timeoutNs())) : Optional.empty();
         sessions.ifPresent(workloads::add);

@@ -114,12 +114,14 @@ final class SimFeeds<R> implements SimWorkload<R> {
             final Feed.Position next = switch (answer) {
                 case Feed.Batch<byte[]> batch -> {
                     safety.onBatch(node, appliedIndex, from, batch);
+                    world.count(Milestone.FEED_ENTRY, batch.entries().size());
                     yield batch.next();
                 }
                 case Feed.Gone<byte[]> gone -> {
                     if (from.index() >= process.log().firstIndex() - 1 && from.index() >= knownFrom) {
                         throw new Violation("Feed: n" + node + " has all after " + from + ", and says " + gone);
                     }
+                    world.count(Milestone.FEED_GONE, 1);
                     yield random.nextBoolean() ? from : Feed.Position.after(appliedIndex);
                 }
             };

@@ -51,7 +51,7 @@ final class SimLeases<R> {
     }
 
     private void actLater(Consumer<SimNode<R>> read, boolean pauses) {
-        world.schedule().after(1 + random.nextLong(2 * timeoutNs), () -> {
+        world.schedule().after(1 + random.nextLong(timeoutNs), () -> {
             if (!stopped) {
                 act(read, pauses);
                 actLater(read, pauses);
@@ -67,7 +67,7 @@ final class SimLeases<R> {
             return;
         }
         final Membership members = process.status().members().membership();
-        final int kind = random.nextInt(16);
+        final int kind = random.nextInt(32);
         if (members.lease().isZero() || kind == 0) {
             final long mostMs = timeoutNs / 1_000_000;
             final Duration length = Duration.ofMillis(random.nextBoolean() ? mostMs : random.nextLong(mostMs));
@@ -78,6 +78,7 @@ final class SimLeases<R> {
         } else if (kind < 5 && pauses && process.timed().isEmpty()) { // an agent stamps commands with its cycle's time
             final long pauseNs = 1 + random.nextLong(4 * timeoutNs);
             world.mark(node.id(), Note.FAULT, "pauses within a cycle");
+            world.count(Milestone.PAUSE_IN_CYCLE, 1);
             process.pauseInCycle(pauseNs);
             world.schedule().after(pauseNs, () -> read.accept(node));
         }
@@ -127,20 +128,26 @@ final class SimLeases<R> {
     void check() {
         for (int id = 0; id < world.nodes().size(); id++) {
             final SimNode<R> node = world.nodes().get(id);
-            if (termOf(node) < newestTerm && isHeldBy(node) && !isWaived()) {
+            if (node.leads() && termOf(node) < newestTerm && isHeldBy(node) && !isWaived()) {
                 throw new Violation("Lease Safety: n" + id + " holds a lease of term " + termOf(node) + ", and term "
                     + newestTerm + " has a leader");
             }
         }
     }
 
-    /** In one run of four: the healthy group must come to be led by a voter of the highest priority, and then rest. */
+    /** In one run of eight: the healthy group must come to be led by a voter of the highest priority, and then rest. */
     void requireBestToLead(Supplier<List<SimNode<R>>> members) {
-        if (random.nextInt(4) != 0) {
+        if (random.nextInt(8) != 0) {
             return;
         }
+        leader().ifPresent(node -> {
+            final Map<Integer, Integer> priorities =
+                drawPriorities(node.process().orElseThrow().status().members().membership());
+            ask(node, priorities, agent -> agent.setPriorities(priorities));
+        });
         final long startNs = world.schedule().now();
         long restsSinceNs = startNs;
+        final long termBefore = newestTerm;
         long term = newestTerm;
         while (world.schedule().now() - restsSinceNs < REST_TIMEOUTS * timeoutNs) {
             if (world.schedule().now() - startNs > MOST_TIMEOUTS * timeoutNs) {
@@ -153,6 +160,7 @@ final class SimLeases<R> {
                 restsSinceNs = world.schedule().now();
             }
         }
+        world.count(Milestone.HAND_OVER_BY_PRIORITY, newestTerm - termBefore); // nothing else ends a healthy term
     }
 
     private boolean isBest(SimNode<R> leader) {

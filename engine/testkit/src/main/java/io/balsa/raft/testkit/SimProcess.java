@@ -44,6 +44,8 @@ final class SimProcess<R> implements StateMachine<R> {
     private boolean wakeScheduled;
     /** Until when the agent said it could be left alone, by the node's clock. */
     private long restsUntilNs = Long.MIN_VALUE;
+    /** When a process that sleeps runs next by itself. */
+    private long alarmNs = Long.MAX_VALUE;
     private boolean gone;
     private int outstanding;
     private long lastAnswered;
@@ -65,21 +67,41 @@ final class SimProcess<R> implements StateMachine<R> {
         this.status = agent.status();
         lastApplied = status.appliedIndex();
         if (lastApplied > 0) { // by its mark
+            world.count(Milestone.START_FROM_MARK, 1);
             world.afterRestore(node, lastApplied, stateHash());
         }
     }
 
     /** Runs a duty cycle now and again and again. */
     void tick() {
-        if (!gone) {
+        if (sleeps()) {
+            dutyCycle();
+        } else if (!gone) {
             world.schedule().after(world.drawTick(), onTick);
             dutyCycle();
         }
     }
 
+    private boolean sleeps() {
+        return world.setup().tickNs() == 0;
+    }
+
+    /** Has a process that sleeps run again by this time. */
+    private void runBy(long timeNs) {
+        if (sleeps() && timeNs < alarmNs) {
+            alarmNs = timeNs;
+            world.schedule().at(timeNs, () -> {
+                if (alarmNs == timeNs) {
+                    alarmNs = Long.MAX_VALUE;
+                    dutyCycle();
+                }
+            });
+        }
+    }
+
     /** Something has arrived: run soon, as a thread would that is woken or comes round. */
     void wake() {
-        rouse();
+        restsUntilNs = Long.MIN_VALUE;
         if (!wakeScheduled && !gone) {
             wakeScheduled = true;
             world.schedule().after(world.drawWake(), () -> {
@@ -92,6 +114,9 @@ final class SimProcess<R> implements StateMachine<R> {
     /** Something was handed over, for which a thread that sleeps would be woken. */
     void rouse() {
         restsUntilNs = Long.MIN_VALUE;
+        if (sleeps()) {
+            wake();
+        }
     }
 
     /** The process waits for its disk; what it does next it does later. */
@@ -116,6 +141,7 @@ final class SimProcess<R> implements StateMachine<R> {
     void resume() {
         busyUntil = world.schedule().now();
         pausedUntil = busyUntil;
+        runBy(busyUntil);
     }
 
     boolean isPaused() {
@@ -123,7 +149,11 @@ final class SimProcess<R> implements StateMachine<R> {
     }
 
     private void dutyCycle() {
-        if (gone || world.schedule().now() < busyUntil) {
+        if (gone) {
+            return;
+        }
+        if (world.schedule().now() < busyUntil) {
+            runBy(busyUntil + 1); // after the callers that have waited for the end of a pause
             return;
         }
         final long callsBefore = killSwitch.calls();
@@ -165,6 +195,11 @@ final class SimProcess<R> implements StateMachine<R> {
                 + " ns before its thread would have woken");
         }
         restsUntilNs = work > 0 ? Long.MIN_VALUE : nowNs + agent.restNs() - LATE_NS;
+        if (work > 0 && sleeps()) {
+            wake();
+        } else if (work == 0) {
+            runBy(world.schedule().now() + restsUntilNs + LATE_NS - nowNs);
+        }
     }
 
     /** What a node says about itself is checked whenever it did anything. */
@@ -298,6 +333,7 @@ final class SimProcess<R> implements StateMachine<R> {
     public void restore(InputStream state) throws IOException {
         machine.restore(state);
         lastApplied = node.disk().snapshots().lastOpened().index();
+        world.count(Milestone.RESTORE_ON_DISK, world.story().hasStateOnDisk() ? 1 : 0);
         world.afterRestore(node, lastApplied, stateHash());
     }
 

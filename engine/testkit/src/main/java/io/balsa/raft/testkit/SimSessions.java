@@ -29,6 +29,8 @@ final class SimSessions<R> implements SimWorkload<R> {
     private static final int CLIENTS = 3;
     /** The longest that a client waits, in election timeouts. */
     private static final int PATIENCE = 12;
+    private static final List<SubmitOutcome<?>> OVERLOADED =
+        List.of(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED));
 
     private final SimWorld<R> world;
     private final Plan plan;
@@ -36,10 +38,13 @@ final class SimSessions<R> implements SimWorkload<R> {
     private final Codec<R> codec;
     private final RandomGenerator random;
     private final boolean tightLimits;
+    /** Whether streams go on after the faults, and may take all the room that a member has for its callers. */
+    private final boolean sharesRoom;
     private final List<Client> clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
     private boolean stopped;
 
-    SimSessions(SimWorld<R> world, Plan plan, SimClients<R> commands, Codec<R> codec) {
+    SimSessions(SimWorld<R> world, Plan plan, SimClients<R> commands, Codec<R> codec, boolean sharesRoom) {
+        this.sharesRoom = sharesRoom;
         this.world = world;
         this.plan = plan;
         this.commands = commands;
@@ -84,20 +89,31 @@ final class SimSessions<R> implements SimWorkload<R> {
     @Override
     public void requireService(Supplier<List<SimNode<R>>> members) {
         final long patienceNs = PATIENCE * plan.timeoutNs();
-        world.runUntil(world.schedule().now() + patienceNs + plan.timeoutNs()); // earlier submissions end
+        if (!sharesRoom) {
+            world.runUntil(world.schedule().now() + patienceNs + plan.timeoutNs()); // earlier submissions end
+        }
         for (final SimNode<R> node : members.get()) {
             if (node.process().filter(process -> process.status().members().membership().level() > 1).isPresent()) {
-                final List<SubmitOutcome<R>> outcome = new ArrayList<>();
-                submit(node, Duration.ofNanos(patienceNs), outcome::add);
-                final long endNs = world.schedule().now() + 2 * patienceNs;
-                while (outcome.isEmpty() && world.runNext(endNs)) {
-                    // until it is answered
+                final long endNs = world.schedule().now() + (sharesRoom ? 10 : 2) * patienceNs;
+                List<SubmitOutcome<R>> outcome = submitAndWait(node, patienceNs, endNs);
+                while (sharesRoom && outcome.equals(OVERLOADED) && world.schedule().now() < endNs) {
+                    world.runUntil(world.schedule().now() + plan.timeoutNs());
+                    outcome = submitAndWait(node, patienceNs, endNs);
                 }
                 if (outcome.isEmpty() || !(outcome.getFirst() instanceof SubmitOutcome.Applied)) {
                     throw new Violation("Liveness: n" + node.id() + " answers " + outcome + " in a healthy group");
                 }
             }
         }
+    }
+
+    private List<SubmitOutcome<R>> submitAndWait(SimNode<R> node, long patienceNs, long endNs) {
+        final List<SubmitOutcome<R>> outcome = new ArrayList<>();
+        submit(node, Duration.ofNanos(patienceNs), outcome::add);
+        while (outcome.isEmpty() && world.runNext(endNs)) {
+            // until it is answered
+        }
+        return outcome;
     }
 
     private byte[] nextCommand() {

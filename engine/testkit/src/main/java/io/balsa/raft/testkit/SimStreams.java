@@ -27,7 +27,7 @@ final class SimStreams<R> implements SimWorkload<R> {
     private static final int CLIENTS = 3;
     /** The longest that a caller waits, in election timeouts. */
     private static final int PATIENCE = 12;
-    /** The longest that a healthy group may take for all that is left, in election timeouts. */
+    /** The longest that a healthy group may take for the next command, in election timeouts. */
     private static final int RECOVERY = 100;
     /** The first byte of an ordered command's entry. */
     private static final byte ORDERED = 3;
@@ -64,7 +64,8 @@ final class SimStreams<R> implements SimWorkload<R> {
         if (clients.size() < CLIENTS) {
             final SimNode<R> node = world.nodes().get(random.nextInt(world.nodes().size()));
             if (random.nextBoolean()) {
-                clients.add(new Client(new RoamingStream<>(world, plan, random).forCallers(), Optional.empty()));
+                clients.add(new Client(new RoamingStream<>(world, plan, random).forCallers(), Optional.empty(),
+                    Milestone.ORDERED_ROAMING));
             } else if (node.process().filter(SimProcess::isAwake).isPresent()) {
                 clients.add(atMember(node));
             }
@@ -80,7 +81,7 @@ final class SimStreams<R> implements SimWorkload<R> {
     }
 
     private Client atMember(SimNode<R> node) {
-        return new Client(node.process().orElseThrow().agent().stream(), node.process());
+        return new Client(node.process().orElseThrow().agent().stream(), node.process(), Milestone.ORDERED_AT_MEMBER);
     }
 
     @Override
@@ -106,10 +107,16 @@ final class SimStreams<R> implements SimWorkload<R> {
                 clients.getLast().submit(Duration.ZERO);
             }
         }
-        final long endNs = world.schedule().now() + RECOVERY * plan.timeoutNs();
         for (final Client client : clients) {
+            long applied = -1;
+            long endNs = 0;
             while (client.home.map(serving::contains).orElse(!serving.isEmpty()) && client.isOpen()
                 && !client.taken.isComplete()) {
+                // With little room at the members, a stream from outside tries a random server for each command.
+                if (applied < client.taken.applied()) {
+                    applied = client.taken.applied();
+                    endNs = world.schedule().now() + RECOVERY * plan.timeoutNs();
+                }
                 if (!world.runNext(endNs)) {
                     throw new Violation("Liveness: " + client.taken + " stands still in a healthy group");
                 }
@@ -120,7 +127,7 @@ final class SimStreams<R> implements SimWorkload<R> {
 
     /** Returns a client of a stream from outside, with all checks of safety. The caller drives it. */
     Client follow(CommandStream<byte[], R> stream) {
-        return new Client(stream, Optional.empty());
+        return new Client(stream, Optional.empty(), Milestone.ORDERED_REMOTE);
     }
 
     final class Client {
@@ -128,10 +135,12 @@ final class SimStreams<R> implements SimWorkload<R> {
         /** Empty for a stream from outside. */
         private final Optional<SimProcess<R>> home;
         private final StreamOrder.Stream taken = order.open();
+        private final Milestone milestone;
         private boolean closed;
         private long answeredIndex;
 
-        Client(CommandStream<byte[], R> stream, Optional<SimProcess<R>> home) {
+        Client(CommandStream<byte[], R> stream, Optional<SimProcess<R>> home, Milestone milestone) {
+            this.milestone = milestone;
             this.stream = stream;
             this.home = home;
         }
@@ -183,6 +192,7 @@ final class SimStreams<R> implements SimWorkload<R> {
             switch (outcome) {
                 case SubmitOutcome.Applied<R> applied -> {
                     order.onAcknowledged(content);
+                    world.count(milestone, 1);
                     answeredIndex = Math.max(answeredIndex, applied.index());
                     if (!world.applied().wasAppliedAt(applied.index(), content)
                         || !Objects.equals(world.applied().replyAt(applied.index()), applied.reply())) {

@@ -10,6 +10,11 @@ interface SimWorkload<R> {
     /** Commands that bring further clients of streams. The tests of a module that the kit cannot use plug in here. */
     interface Source extends Commands {
         <R> SimWorkload<R> open(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies);
+
+        /** Returns the plan to play, given the one that the seed has drawn. */
+        default Plan adapt(Plan drawn) {
+            return drawn;
+        }
     }
 
     /** Schedules the clients. */

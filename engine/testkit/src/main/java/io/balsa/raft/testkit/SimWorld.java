@@ -40,7 +40,7 @@ final class SimWorld<R> {
      * What the nodes {@code 0..nodes-1} and their machines are like.
      *
      * @param founders     the first so many of them found the group; the others may join it
-     * @param tickNs       how often an idle node runs its duty cycle
+     * @param tickNs       how often an idle node runs its duty cycle; 0 where it sleeps as long as it may
      * @param pendingBytes how many bytes of unforced commands a log holds
      * @param durability   when an entry counts
      */
@@ -130,6 +130,7 @@ final class SimWorld<R> {
     private final LeaderCompleteness leaderCompleteness;
     private final FrameView frame = new FrameView();
     private final SimTransfers transfers = new SimTransfers();
+    private final long[] milestones = new long[Milestone.values().length];
     private long fingerprint;
     private long snapshots;
     /** Whether snapshots hold the hash with its version, or none. Their state is then checked at a restore only. */
@@ -311,6 +312,7 @@ final class SimWorld<R> {
     private void onLeader(SimNode<R> node, int life, long term) {
         if (electionSafety.onLeader(node.id(), life, term)) {
             note(node.id(), Note.ROUTINE, "leads term ", term);
+            count(Milestone.ELECTION, 1);
             leaderCompleteness.onElected(node.id(), term, log(node));
             story.onElected(node);
         }
@@ -462,6 +464,14 @@ final class SimWorld<R> {
         return stateMachineSafety;
     }
 
+    void count(Milestone what, long times) {
+        milestones[what.ordinal()] += times;
+    }
+
+    long counted(Milestone what) {
+        return milestones[what.ordinal()];
+    }
+
     /** How many snapshots were taken. */
     long snapshots() {
         return snapshots;
@@ -493,7 +503,10 @@ final class SimWorld<R> {
     }
 
     long drawTick() {
-        return setup.tickNs() / 2 + jitter.nextLong(setup.tickNs());
+        // Outsiders tick also where the members sleep.
+        final long meanNs =
+            setup.tickNs() > 0 ? setup.tickNs() : nodes.getFirst().config().heartbeatInterval().toNanos() / 2;
+        return meanNs / 2 + jitter.nextLong(meanNs);
     }
 
     /** Mostly microseconds, as a loop that is awake or just parked. */

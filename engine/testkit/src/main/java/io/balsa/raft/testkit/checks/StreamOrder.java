@@ -28,6 +28,11 @@ public final class StreamOrder {
             places.put(content, new Place(this, ++taken));
         }
 
+        /** Returns how many of its commands are applied. */
+        public long applied() {
+            return applied;
+        }
+
         /** Returns whether all its commands are applied. */
         public boolean isComplete() {
             return applied == taken;

@@ -1,0 +1,138 @@
+package io.balsa.raft.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.testkit.Simulation.Feature;
+import io.balsa.raft.testkit.checks.Violation;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs all services of a group together under all the simulator's faults: streams at members and from remote clients,
+ * remote queries, the feed, leases and priorities, changes of members and hand-overs. Every other seed keeps its state
+ * on disk, and in two of sixteen entries count in memory.
+ *
+ * <p>{@code -Dseed=N} plays one seed and tells its last events. {@code -Dseeds=N} plays that many, from
+ * {@code -Dseeds.first=N} on.
+ */
+class AllServicesSeedsTest {
+    private static final int MOST_FAILURES = 20;
+    private static final int REPORT_EVERY = 1_000;
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+    private final long startNs = System.nanoTime();
+    private final Map<Milestone, Long> totals = new EnumMap<>(Milestone.class);
+    private final Map<Long, String> failures = new TreeMap<>();
+    private long played;
+    private long events;
+    private long cpuNs;
+
+    /** Brings the remote clients, in a brief run. */
+    private static final class Load implements SimWorkload.Source {
+        @Override
+        public byte[] next(RandomGenerator random, long number, int maxLength) {
+            return Registers.command(random, number, maxLength);
+        }
+
+        @Override
+        public <R> SimWorkload<R> open(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies) {
+            return new SimRemoteClients<>(cluster, streams, replies);
+        }
+
+        @Override
+        public Plan adapt(Plan drawn) {
+            return drawn.brief();
+        }
+    }
+
+    private static Simulation<Long> simulationOf(long seed) {
+        final Simulation<Long> all = Simulation.of(Registers::new, new Load()).withSessions(Codec.LONG).withReadings()
+            .with(Feature.STREAMS, Feature.FEED, Feature.LEASES).withGroupSizes(1, 3, 3, 3, 3, 3, 3, 5)
+            .withNewcomers(seed % 3 == 0 ? 2 : 1)
+            .withDurability(seed % 16 < 2 ? Durability.MEMORY_QUORUM : Durability.FORCED)
+            .withReplay(one -> "mvn -q -pl engine/client -am verify -Dtest=AllServicesSeedsTest -Dseed=" + one);
+        return seed % 2 == 0 ? all.with(Feature.STATE_ON_DISK) : all;
+    }
+
+    @Test
+    void allServicesHoldTogether() throws InterruptedException {
+        final Long seed = Long.getLong("seed");
+        if (seed == null) {
+            play(1, 48);
+        } else {
+            Seeds.playOrReplay(simulationOf(seed), 1);
+        }
+    }
+
+    /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */
+    @Test
+    @Tag("soak")
+    void soak() throws InterruptedException {
+        play(1_000_000, 1_000);
+    }
+
+    /** Goes on after a failure, so that a long run names several seeds. */
+    private void play(long usualFirst, int usualCount) throws InterruptedException {
+        final long first = Long.getLong("seeds.first", usualFirst);
+        final int count = Integer.getInteger("seeds", usualCount);
+        try {
+            ParallelSeeds.play(first, count, this::playOne);
+        } finally {
+            report("seeds from " + first + ": ");
+        }
+        assertEquals(Map.of(), failures, "seeds that broke");
+        if (count >= 48) {
+            for (final Milestone milestone : Milestone.values()) {
+                assertTrue(totals.get(milestone) > count / 48, milestone + " is hardly exercised: " + totals);
+            }
+        }
+    }
+
+    private Void playOne(long seed) {
+        final SimCluster<Long> cluster = new SimCluster<>(simulationOf(seed), seed, false);
+        final long beforeNs = THREADS.getCurrentThreadCpuTime();
+        try {
+            cluster.run();
+        } catch (AssertionError | RuntimeException broken) {
+            fail(seed, broken);
+        }
+        add(cluster.world(), THREADS.getCurrentThreadCpuTime() - beforeNs);
+        return null;
+    }
+
+    private synchronized void fail(long seed, Throwable broken) {
+        System.out.println("seed " + seed + " broke: " + broken);
+        failures.put(seed, broken.toString());
+        if (failures.size() >= MOST_FAILURES) {
+            throw new Violation("seeds that broke: " + failures, broken);
+        }
+    }
+
+    private synchronized void add(SimWorld<?> world, long tookNs) {
+        cpuNs += tookNs;
+        for (final Milestone milestone : Milestone.values()) {
+            totals.merge(milestone, world.counted(milestone), Long::sum);
+        }
+        events += world.schedule().executed();
+        if (++played % REPORT_EVERY == 0) {
+            report("... ");
+        }
+    }
+
+    private synchronized void report(String prefix) {
+        System.out.printf(Locale.ROOT, "%s%,d played (%.1f/s, %.1f ms of CPU each), %d broke, %,d events, %s%n",
+            prefix, played, played * 1e9 / (System.nanoTime() - startNs), cpuNs / 1e6 / played,
+            failures.size(), events, totals);
+    }
+}
