@@ -1,22 +1,25 @@
 package io.balsa.aeron;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.ImageFragmentAssembler;
 import io.aeron.Subscription;
+import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Receives the messages of one Aeron stream for a {@link RequestLink}. At a client port each key has one, so the
  * subscription tells who sent a message; the ids in a frame's own header are the sender's word. Loop thread only.
  */
-final class LinkStream implements FragmentHandler {
+final class LinkStream {
     private static final int POLL_LIMIT = 64;
     /** Aeron's limit with the shortest terms. */
     private static final int LONGEST_FRAME = BufferPlan.CONTROL_TERM / 8;
@@ -25,7 +28,7 @@ final class LinkStream implements FragmentHandler {
     private final int id;
     private final long registration;
     private final Listener listener;
-    private final Int2ObjectHashMap<Connection> connections = new Int2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Connection> connections = new Long2ObjectHashMap<>();
     /** Null until the driver has made it. */
     private Subscription subscription;
     private ClientGrant grant;
@@ -68,7 +71,17 @@ final class LinkStream implements FragmentHandler {
     }
 
     int poll() {
-        return isOpen() ? subscription.poll(this, POLL_LIMIT) : 0;
+        int work = 0;
+        for (int i = 0; isOpen() && i < subscription.imageCount(); i++) {
+            final Image image = subscription.imageAtIndex(i);
+            Connection connection = connections.get(image.correlationId());
+            if (connection == null) {
+                connection = new Connection(image);
+                connections.put(image.correlationId(), connection);
+            }
+            work += connection.poll();
+        }
+        return work;
     }
 
     private boolean isOpen() {
@@ -100,19 +113,8 @@ final class LinkStream implements FragmentHandler {
         }
     }
 
-    @Override
-    public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
-        final Image image = (Image) header.context();
-        Connection connection = connections.get(image.sessionId());
-        if (connection == null) {
-            connection = new Connection(image.sourceIdentity());
-            connections.put(image.sessionId(), connection);
-        }
-        connection.onFragment(buffer, offset, length, header);
-    }
-
     private void onGone(Image image) {
-        final Connection gone = connections.remove(image.sessionId());
+        final Connection gone = connections.remove(image.correlationId());
         if (gone != null && gone.assembly != null && !hears(gone.assembly.sender())) {
             listener.onGone(this, gone.assembly.sender());
         }
@@ -127,20 +129,53 @@ final class LinkStream implements FragmentHandler {
         return false;
     }
 
+    private record Arrived(long id, int flags, byte[] message) {
+    }
+
     /** Joins the fragments of one image to frames, and those to messages. */
-    private final class Connection {
+    private final class Connection implements FragmentHandler {
+        private final Image image;
         private final String host;
         private final ImageFragmentAssembler fragments = new ImageFragmentAssembler(this::onFrame);
+        private final List<Arrived> arrived = new ArrayList<>();
         private long frameBytes;
+        private boolean isRejected;
         /** Null until the first frame has named the sender's port. */
         private LinkAssembly assembly;
 
         /** Aeron's name of a source is no {@link Endpoint}: it has IPv6 without brackets, and its port may be 0. */
-        Connection(String source) {
-            host = source.substring(0, source.lastIndexOf(':'));
+        Connection(Image image) {
+            this.image = image;
+            host = image.sourceIdentity().substring(0, image.sourceIdentity().lastIndexOf(':'));
         }
 
-        void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
+        /** Calls the listener after the poll, so that its failures end the link and a sender's do not. */
+        int poll() {
+            int work = 0;
+            try {
+                work = isRejected ? 0 : image.poll(this, POLL_LIMIT);
+            } catch (IndexOutOfBoundsException | IllegalArgumentException e) { // Aeron believes each frame's length
+                reject();
+            }
+            for (int i = 0; i < arrived.size(); i++) {
+                final Arrived next = arrived.get(i);
+                listener.onMessage(LinkStream.this, assembly.sender(), next.id, next.flags, next.message);
+            }
+            arrived.clear();
+            return work;
+        }
+
+        private void reject() {
+            isRejected = true;
+            try {
+                image.reject("a frame has an impossible length");
+            } catch (RegistrationException e) {
+                // the driver has dropped the image already
+            }
+        }
+
+        @Override
+        public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
             frameBytes = (header.flags() & FrameDescriptor.BEGIN_FRAG_FLAG) != 0 ? length : frameBytes + length;
             if (frameBytes <= LONGEST_FRAME) { // Aeron's assembler would grow without limit
                 fragments.onFragment(buffer, offset, length, header);
@@ -162,8 +197,7 @@ final class LinkStream implements FragmentHandler {
             final Optional<byte[]> message =
                 assembly.onPart(flags, buffer, offset + LinkFrame.HEADER, length - LinkFrame.HEADER);
             if (message.isPresent()) {
-                listener.onMessage(LinkStream.this, assembly.sender(), LinkFrame.id(buffer, offset), flags,
-                    message.get());
+                arrived.add(new Arrived(LinkFrame.id(buffer, offset), flags, message.get()));
             }
         }
     }

@@ -66,6 +66,10 @@
  * key has sent. A dropped datagram is a lost one to Aeron. Without a key, every host that reaches a port is trusted.
  * The gates and their handshake are in {@code io.balsa.aeron.internal.seal}.
  *
+ * <p><b>Clients.</b> A {@link io.balsa.aeron.RequestLink} carries requests outside Raft, on its own driver and thread.
+ * As a client port it has one subscription for each {@link io.balsa.aeron.ClientKey}, whose stream id is derived from
+ * the key. The gate drops a datagram whose stream is another key's, so the subscription tells who asks.
+ *
  * <p><b>Garbage.</b> The JDK allocates an address for a datagram whose sender differs from the last one, which mostly
  * happens at a leader. A socket for each peer would avoid that, at a system call for each in every turn.
  */

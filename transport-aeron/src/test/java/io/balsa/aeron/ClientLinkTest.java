@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,10 +26,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.SetupFlyweight;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client ports and their clients, on loopback sockets. */
 @Timeout(120)
@@ -101,7 +109,7 @@ final class ClientLinkTest {
     }
 
     @Test
-    void theSameBytesAsClientKeyAndAsClusterKeyOpenDifferentDoors() throws InterruptedException {
+    void clientKeyAndClusterKeyRefuseEachOtherEvenWithTheSameBytes() throws InterruptedException {
         final Optional<ClusterKey> same = Optional.of(ClusterKey.parse(ADA.text()));
         final RequestLink inCluster = keep(RequestLink.open(HOST, RequestLink.ANY_PORT, dir, same,
             (request, reply) -> heard.add("in the cluster")));
@@ -218,6 +226,33 @@ final class ClientLinkTest {
         final CompletableFuture<byte[]> tooLong = client.ask(port.address(), new byte[100_000], PATIENCE);
         assertEquals(40_000, client.ask(port.address(), new byte[40_000], PATIENCE).join().length);
         assertFalse(tooLong.isDone());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 31, 1 << 20, Integer.MAX_VALUE})
+    void aFrameOfImpossibleLengthLeavesOtherClientsServed(int length) throws Exception {
+        final RequestLink port =
+            keep(RequestLink.openForClients(HOST, RequestLink.ANY_PORT, dir, Optional.empty(), this::tellGrant));
+        final int stream = LinkRole.client(Optional.empty()).stream();
+        final SetupFlyweight setup = new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH));
+        setup.sessionId(1).streamId(stream).termLength(BufferPlan.CONTROL_TERM).mtuLength(1024)
+            .headerType(HeaderFlyweight.HDR_TYPE_SETUP).frameLength(SetupFlyweight.HEADER_LENGTH);
+        final DataHeaderFlyweight data = new DataHeaderFlyweight(ByteBuffer.allocate(64));
+        data.sessionId(1).streamId(stream).headerType(HeaderFlyweight.HDR_TYPE_DATA)
+            .flags(DataHeaderFlyweight.BEGIN_FLAG).frameLength(length);
+        try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0))) {
+            final InetSocketAddress to = new InetSocketAddress(HOST, port.address().port());
+            socket.configureBlocking(false);
+            while (socket.receive(ByteBuffer.allocate(1024)) == null) { // a status message shows the image
+                socket.send(ByteBuffer.wrap(setup.byteArray()), to);
+                Thread.sleep(10);
+            }
+            socket.send(ByteBuffer.wrap(data.byteArray()), to);
+        }
+        final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty()));
+        final byte[] manyWindows = new byte[1 << 18];
+        client.ask(port.address(), manyWindows, PATIENCE).join();
+        assertEquals(1, heard.size());
     }
 
     private void tellGrant(ClientGrant grant, byte[] request, RequestHandler.Reply reply) {

@@ -160,6 +160,18 @@ class SealedPeersTest {
         }
     }
 
+    @Test
+    void aClientKeyIsRefusedAtTheRaftPortEvenWithTheBytesOfTheClusterKey() {
+        try (Group group = start("OLD", "OLD"); RequestLink client =
+            RequestLink.openAsClient("127.0.0.1", dir, Optional.of(ClientKey.parse(ClusterKeyTest.OLD)))) {
+            final CompletableFuture<byte[]> answer =
+                client.ask(group.members.get(0), TEXT.getBytes(UTF_8), Duration.ofMinutes(1));
+            group.turnUntil("the handshake is refused", () -> group.node(0).sealStatus().wrongKey() > 2);
+            assertEquals(0, group.heard[0]);
+            assertFalse(answer.isDone());
+        }
+    }
+
     private RequestLink link(String key) {
         return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, dir, key(key), (asked, reply) -> reply.send(asked));
     }

@@ -72,6 +72,19 @@ class TransportFuzzTest {
     }
 
     @Test
+    void clientKeysAreReadOrRefusedWithoutShowingAKey() {
+        Fuzzer.of("client-keys", input -> {
+            try {
+                return !ClientKeys.parse(new String(input, UTF_8)).grants().isEmpty();
+            } catch (IllegalArgumentException refusal) {
+                assertFalse(refusal.getMessage().contains(ClusterKeyTest.OLD.substring(0, 12)));
+                throw refusal;
+            }
+        }).refusal(IllegalArgumentException.class).words("query", ",", "#", "\n", " ")
+            .run(List.of(("# all\nada " + ClusterKeyTest.OLD + " query,feed orders-\n").getBytes(UTF_8)), 500);
+    }
+
+    @Test
     void aKeyFileIsReadOrRefusedWithoutShowingTheKey(@TempDir(factory = MemoryDir.class) Path dir) {
         final Path file = dir.resolve("key");
         ClusterKey.parse(ClusterKeyTest.OLD).write(file);
