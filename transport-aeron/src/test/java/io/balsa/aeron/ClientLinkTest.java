@@ -251,7 +251,10 @@ final class ClientLinkTest {
         }
         final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty()));
         final byte[] manyWindows = new byte[1 << 18];
-        client.ask(port.address(), manyWindows, PATIENCE).join();
+        final CompletableFuture<byte[]> answer = client.ask(port.address(), manyWindows, PATIENCE);
+        await(() -> answer.isDone() || port.failure().isPresent());
+        assertEquals(Optional.empty(), port.failure());
+        assertFalse(answer.isCompletedExceptionally());
         assertEquals(1, heard.size());
     }
 
