@@ -88,7 +88,7 @@
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- emptied by the profiles of long runs, so no module may set it -->
     <test.jvm>-XX:+UseSerialGC ${test.compiler}</test.jvm>
-    <test.long>soak,labs,real,mutants,processes,spring</test.long>
+    <test.long>soak,labs,real,mutants,processes,spring,rocksdb</test.long>
     <test.excluded>slow,${test.long}</test.excluded>
     <!-- what the profile quick runs; a module whose tests take long narrows this -->
     <test.quick>*Test</test.quick>
@@ -661,6 +661,14 @@
       <id>spring</id>
       <properties>
         <test.groups>spring</test.groups>
+        <test.excluded/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- the bank of engine/example/rocksdb: -Procksdb verify -pl engine/typed -am -->
+      <id>rocksdb</id>
+      <properties>
+        <test.groups>rocksdb</test.groups>
         <test.excluded/>
       </properties>
     </profile>

@@ -1,0 +1,210 @@
+package bank;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.balsa.raft.spi.StateHash;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.TypedOnDisk;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Snapshot;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteBatchWithIndex;
+import org.rocksdb.WriteOptions;
+
+/** Keeps each account's balance and last receipt in RocksDB. An indexed batch is the open transaction. */
+public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, AutoCloseable {
+    /** Adds to a balance, and replies with the new one. */
+    public record Deposit(long account, long amount, byte[] receipt) {
+        public Deposit {
+            Objects.requireNonNull(receipt);
+        }
+    }
+
+    // In the order of the keys. An account's key is ACCOUNTS and its number.
+    private static final byte[] ACCOUNTS = {'a'};
+    private static final byte[] HASH = {'h'};
+    private static final byte[] MARK = {'m'};
+    private static final byte[] END = {'z'};
+    private static final int RESTORE_BATCH_BYTES = 4 << 20;
+
+    static {
+        RocksDB.loadLibrary();
+    }
+
+    private final Options options = new Options().setCreateIfMissing(true);
+    private final ReadOptions reads = new ReadOptions();
+    private final WriteOptions writes = new WriteOptions();
+    private final WriteBatchWithIndex changes = new WriteBatchWithIndex(true);
+    private final RocksDB db;
+    /** The sum of the accounts' digests. */
+    private long hash;
+
+    public Accounts(Path dir) throws IOException {
+        try {
+            db = RocksDB.open(options, Files.createDirectories(dir).toString());
+        } catch (RocksDBException e) {
+            throw new IOException(e);
+        }
+    }
+
+    @Override
+    public Long apply(Deposit deposit) {
+        final byte[] key = keyOf(deposit.account());
+        final byte[] before = get(key);
+        final long balance = numberIn(before) + deposit.amount();
+        final byte[] after =
+            ByteBuffer.allocate(Long.BYTES + deposit.receipt().length).putLong(balance).put(deposit.receipt()).array();
+        try {
+            changes.put(key, after);
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+        hash += digest(deposit.account(), after) - digest(deposit.account(), before);
+        return balance;
+    }
+
+    /** Returns a balance, with the open transaction. Call it through the node's {@code read}. */
+    public long balance(long account) {
+        return numberIn(get(keyOf(account)));
+    }
+
+    @Override
+    public long stateHash() {
+        return hash;
+    }
+
+    @Override
+    public Optional<byte[]> open() {
+        hash = numberIn(get(HASH));
+        return Optional.ofNullable(get(MARK));
+    }
+
+    @Override
+    public Force checkpoint(byte[] mark) throws IOException {
+        call(() -> {
+            changes.put(HASH, ByteBuffer.allocate(Long.BYTES).putLong(hash).array());
+            changes.put(MARK, mark);
+            db.write(writes, changes);
+        });
+        changes.clear();
+        return () -> call(db::syncWal);
+    }
+
+    @Override
+    public void clear() throws IOException {
+        changes.clear();
+        hash = 0;
+        call(() -> {
+            db.deleteRange(ACCOUNTS, END); // one atomic write, so the mark goes with the data
+            db.syncWal();
+        });
+    }
+
+    @Override
+    public StateMachine.View freeze() {
+        final Snapshot snapshot = db.getSnapshot();
+        return new StateMachine.View() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                write(snapshot, new DataOutputStream(out));
+            }
+
+            @Override
+            public void release() {
+                db.releaseSnapshot(snapshot);
+            }
+        };
+    }
+
+    /** Writes the accounts alone: the mark differs from member to member. */
+    private void write(Snapshot snapshot, DataOutputStream out) throws IOException {
+        try (ReadOptions frozen = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
+             RocksIterator rows = db.newIterator(frozen)) {
+            for (rows.seek(ACCOUNTS); rows.isValid() && rows.key()[0] == ACCOUNTS[0]; rows.next()) {
+                final byte[] value = rows.value();
+                out.writeInt(value.length);
+                out.write(rows.key(), ACCOUNTS.length, Long.BYTES);
+                out.write(value);
+            }
+            call(rows::status); // an iterator also ends at a read that fails
+            out.writeInt(0);
+        }
+    }
+
+    @Override
+    public void restore(InputStream state) throws IOException {
+        final DataInputStream in = new DataInputStream(state);
+        try (WriteBatch part = new WriteBatch()) {
+            for (int length = in.readInt(); length > 0; length = in.readInt()) {
+                final long account = in.readLong();
+                final byte[] value = new byte[length];
+                in.readFully(value);
+                part.put(keyOf(account), value);
+                hash += digest(account, value);
+                if (part.getDataSize() >= RESTORE_BATCH_BYTES) {
+                    db.write(writes, part);
+                    part.clear();
+                }
+            }
+            db.write(writes, part);
+        } catch (RocksDBException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** Drops the open transaction. Close the node first. */
+    @Override
+    public void close() {
+        db.close();
+        changes.close();
+        writes.close();
+        reads.close();
+        options.close();
+    }
+
+    private byte[] get(byte[] key) {
+        try {
+            return changes.getFromBatchAndDB(db, reads, key);
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static byte[] keyOf(long account) {
+        return ByteBuffer.allocate(ACCOUNTS.length + Long.BYTES).put(ACCOUNTS).putLong(account).array();
+    }
+
+    private static long numberIn(byte[] value) {
+        return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+    }
+
+    private static long digest(long account, byte[] value) {
+        return value == null ? 0 : StateHash.of(account, StateHash.of(value));
+    }
+
+    private static void call(DatabaseCall call) throws IOException {
+        try {
+            call.run();
+        } catch (RocksDBException e) {
+            throw new IOException(e);
+        }
+    }
+
+    @FunctionalInterface
+    private interface DatabaseCall {
+        void run() throws RocksDBException;
+    }
+}

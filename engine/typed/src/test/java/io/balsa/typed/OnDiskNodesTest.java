@@ -1,0 +1,276 @@
+package io.balsa.typed;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.SnapshotList;
+import io.balsa.node.BackupFile;
+import io.balsa.node.BalsaNode;
+import io.balsa.node.LocalGroup;
+import io.balsa.node.OpenNode;
+import io.balsa.node.Rescue;
+import io.balsa.node.Restore;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StateMark;
+import io.balsa.raft.spi.Storage.Standing;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** States on disk beside real directories: starts, refusals, rebuilds, installs and backups. */
+@Timeout(300)
+class OnDiskNodesTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path dir;
+    private final Map<Integer, String> alone = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2));
+    private final AtomicReference<Commit> database = new AtomicReference<>(Commit.EMPTY);
+
+    record Add(long amount) {
+    }
+
+    private record Commit(Optional<byte[]> mark, long sum) {
+        static final Commit EMPTY = new Commit(Optional.empty(), 0);
+    }
+
+    /** Keeps a sum in a database that outlives it. */
+    private static final class Sum implements TypedOnDisk<Add, Long> {
+        private final AtomicReference<Commit> database;
+        private long sum;
+        private int applied;
+
+        Sum(AtomicReference<Commit> database) {
+            this.database = database;
+        }
+
+        @Override
+        public Long apply(Add command) {
+            applied++;
+            sum += command.amount();
+            return sum;
+        }
+
+        @Override
+        public long stateHash() {
+            return sum + 1;
+        }
+
+        @Override
+        public Optional<byte[]> open() {
+            sum = database.get().sum();
+            return database.get().mark();
+        }
+
+        @Override
+        public Force checkpoint(byte[] mark) {
+            database.set(new Commit(Optional.of(mark), sum));
+            return () -> {};
+        }
+
+        @Override
+        public void clear() {
+            database.set(Commit.EMPTY);
+            sum = 0;
+        }
+
+        @Override
+        public StateMachine.View freeze() {
+            final long frozen = database.get().sum();
+            return out -> new DataOutputStream(out).writeLong(frozen);
+        }
+
+        @Override
+        public void restore(InputStream state) throws IOException {
+            sum += new DataInputStream(state).readLong();
+        }
+    }
+
+    private static BalsaNode small(BalsaNode member) {
+        return member.log(new MmapConfig(1 << 20, 1 << 20))
+            .raft(raft -> raft.snapshotEveryBytes(200).keepLogBytes(0).maxCommandBytes(1 << 10));
+    }
+
+    private Path directory() {
+        return dir.resolve("node");
+    }
+
+    private BalsaNode member() {
+        return small(BalsaNode.of(0, alone, directory()));
+    }
+
+    private static void await(BooleanSupplier condition) {
+        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, "not within " + PATIENCE);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    private static void addTen(TypedNode<Add, Long> node) {
+        for (int i = 0; i < 10; i++) {
+            node.submit(new Add(1), PATIENCE).orElseThrow();
+        }
+    }
+
+    /** Leaves a sum of 10, a log without its front and no snapshot. */
+    private StateMark runsAlone() {
+        try (TypedNode<Add, Long> node = TypedNode.start(member().bootstrap(true), new Sum(database))) {
+            addTen(node);
+            await(() -> node.raft().status().snapshots().firstIndex() > 5);
+        }
+        assertEquals(List.of(), SnapshotList.list(directory()));
+        return StateMark.decode(database.get().mark().orElseThrow());
+    }
+
+    private void assertRefused(BalsaNode member, String words) {
+        final Commit before = database.get();
+        final String said =
+            assertThrows(RaftException.class, () -> TypedNode.start(member, new Sum(database))).getMessage();
+        assertTrue(said.contains(words), said);
+        assertEquals(before, database.get(), "the state stays");
+    }
+
+    private void assertRebuiltAs(Standing standing) {
+        TypedNode.start(member().rebuild(true), new Sum(database)).raft().close();
+        assertEquals(standing, MmapStorage.identityOf(directory()).orElseThrow().standing());
+        assertEquals(Commit.EMPTY, database.get());
+    }
+
+    private void replaceMark(StateMark mark, long clusterId, long term) {
+        database.set(new Commit(Optional.of(new StateMark(clusterId, 0, mark.storeId(), mark.index(), term,
+            mark.stateHash(), mark.time(), mark.members(), mark.sessions()).encode()), 10));
+    }
+
+    @Test
+    void aRebuildLeavesASoundMemberAloneAndItsMarkNamesTheMembers() {
+        runsAlone();
+        final BalsaNode withoutAddresses = small(BalsaNode.of(0, Map.of(), directory())).rebuild(true);
+        try (OpenNode open = withoutAddresses.open(new Sum(database))) {
+            assertEquals(OpenNode.Preparation.NONE, open.preparation());
+            assertEquals(alone, open.members());
+        }
+        final Sum sum = new Sum(database);
+        try (TypedNode<Add, Long> node = TypedNode.start(withoutAddresses, sum)) {
+            assertEquals(11, node.submit(new Add(1), PATIENCE).orElseThrow());
+            assertEquals(1, node.read(() -> sum.applied, PATIENCE));
+        }
+    }
+
+    @Test
+    void aStateThatIsWipedDamagedOrWrongIsRefusedAndRebuilt() throws IOException {
+        for (final String words : List.of("covers entries up to 0", "is damaged", "is not the one after entry")) {
+            runsAlone();
+            database.set(switch (words) {
+                case "is damaged" -> new Commit(Optional.of(new byte[100]), 10);
+                case "is not the one after entry" -> new Commit(database.get().mark(), 11);
+                default -> Commit.EMPTY;
+            });
+            assertRefused(member(), words);
+            assertRebuiltAs(Standing.REBUILDING);
+            Files.move(directory(), dir.resolve(words));
+        }
+    }
+
+    @Test
+    void aWipedDirectoryIsNotFormattedBesideItsState() throws IOException {
+        runsAlone();
+        Files.move(directory(), dir.resolve("gone"));
+        assertRefused(member().bootstrap(true), "is empty, but the state on disk is that of node 0");
+        assertFalse(MmapStorage.isFormatted(directory()));
+        assertRebuiltAs(Standing.VOTE_LOST);
+        try (OpenNode open = small(BalsaNode.of(0, Map.of(), directory())).open(new Sum(database))) {
+            assertEquals(alone, open.members(), "as the mark had named them");
+        }
+    }
+
+    @Test
+    void aForeignMarkIsNeverClearedAndOneOfALaterTermCostsTheVote() {
+        final StateMark mark = runsAlone();
+        replaceMark(mark, mark.clusterId() + 1, mark.term());
+        assertRefused(member(), "belongs to cluster");
+        assertRefused(member().rebuild(true), "belongs to cluster");
+        assertEquals(Standing.VOTER, MmapStorage.identityOf(directory()).orElseThrow().standing());
+
+        replaceMark(mark, mark.clusterId(), mark.term() + 100);
+        assertRefused(member(), "older copy");
+        assertRebuiltAs(Standing.VOTE_LOST);
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberThatWasAwayIsSentAFileWhichIsThenDeleted() {
+        final List<AtomicReference<Commit>> databases =
+            List.of(database, new AtomicReference<>(Commit.EMPTY), new AtomicReference<>(Commit.EMPTY));
+        final int[] starts = {0};
+        try (LocalGroup<TypedNode<Add, Long>> group = LocalGroup.start(3, dir,
+            member -> TypedNode.start(small(member), new Sum(databases.get(Math.min(starts[0]++, 2)))))) {
+            group.member(0).submit(new Add(0), PATIENCE);
+            group.stop(2);
+            final long behind = group.member(0).raft().status().lastIndex() + 10;
+            for (int i = 0; i < 30; i++) { // a member that is sent a snapshot may miss a reply
+                group.member(0).submit(new Add(1), PATIENCE);
+            }
+            await(() -> Stream.of(0, 1)
+                .allMatch(id -> group.member(id).raft().status().snapshots().firstIndex() > behind));
+            group.restart(2);
+            await(() -> databases.get(2).get().sum() == 30);
+            assertTrue(group.member(2).raft().status().snapshots().installed() > 0);
+            await(() -> group.member(2).raft().status().snapshots().index() == 0
+                && SnapshotList.list(dir.resolve("node2")).isEmpty());
+        }
+    }
+
+    @Test
+    void aBackupAndARescueFoundNewGroups() {
+        runsAlone();
+        final BackupFile rescued = TypedNode.rescue(Rescue.of(directory()).oldMembersAreStopped(true),
+            dir.resolve("rescued"), new Sum(new AtomicReference<>(database.get())));
+        final BackupFile saved;
+        try (TypedNode<Add, Long> node = TypedNode.start(member(), new Sum(database))) {
+            saved = node.backup(dir.resolve("saved"), PATIENCE);
+        }
+        for (final BackupFile backup : List.of(rescued, saved)) {
+            final Path restored = Path.of(backup.file() + "-restored");
+            Restore.of(backup.file(), alone).into(Map.of(0, restored));
+            try (TypedNode<Add, Long> node = TypedNode.start(small(BalsaNode.of(0, alone, restored)),
+                new Sum(new AtomicReference<>(Commit.EMPTY)))) {
+                assertEquals(11, node.submit(new Add(1), PATIENCE).orElseThrow());
+            }
+        }
+    }
+
+    @Test
+    void theStateAsAValueIsWhatTheViewWrites() {
+        final Sum sum = new Sum(database);
+        sum.apply(new Add(3));
+        final byte[] seven = {0, 0, 0, 0, 0, 0, 0, 7};
+        sum.restore(seven);
+        sum.checkpoint(new byte[0]);
+        assertArrayEquals(seven, sum.snapshot());
+    }
+}
