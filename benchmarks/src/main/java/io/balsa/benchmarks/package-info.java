@@ -7,6 +7,7 @@
  * {@code FeedRate} also have groups of one.
  *
  * <pre>
+ * CheckpointCost     commits of a machine on disk and an ordinary one   a second
  * CommitLatency      offer, propose and typed submit, one at a time     percentiles
  * CommitThroughput   the same with 1 to 1,024 commands under way        a second
  * FeedRate           a feed from disk, and commits beside a consumer    a second

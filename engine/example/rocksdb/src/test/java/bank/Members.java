@@ -48,8 +48,9 @@ final class Members implements AutoCloseable {
         for (int member = 0; member < COUNT; member++) {
             command.add("127.0.0.1:" + (firstPort + 2 * member));
         }
-        processes[id] =
-            new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(logOf(id).toFile())).start();
+        final ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().remove("JDK_JAVA_OPTIONS"); // a build's options would change the figures
+        processes[id] = builder.redirectError(ProcessBuilder.Redirect.appendTo(logOf(id).toFile())).start();
     }
 
     Path dirOf(int id) {

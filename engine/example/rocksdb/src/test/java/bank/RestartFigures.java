@@ -20,17 +20,17 @@ import org.junit.jupiter.api.io.TempDirFactory;
  */
 class RestartFigures {
     private static final int STATE_MIB = Integer.getInteger("state.mib", 1024);
-    private static final int RESTARTS = Integer.getInteger("restarts", 7);
+    private static final int RESTARTS = Integer.getInteger("restarts", 5);
     private static final int RECEIPT_BYTES = 16 << 10;
     private static final int ACCOUNTS_A_MIB = (1 << 20) / RECEIPT_BYTES;
     /** Half the way from one checkpoint to the next. */
     private static final int REPLAY_MIB = Math.min(8, STATE_MIB);
 
-    /** The system's temporary directory may be memory. */
+    /** Makes the directory in {@code target} or {@code -Ddata}, since the system's temporary one may be memory. */
     static final class InTarget implements TempDirFactory {
         @Override
         public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
-            return Files.createTempDirectory(Path.of("target").toAbsolutePath(), "figures");
+            return Files.createTempDirectory(Path.of(System.getProperty("data", "target")).toAbsolutePath(), "bank");
         }
     }
 

@@ -38,7 +38,8 @@ import org.jspecify.annotations.NullMarked;
  *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
  *                          1,024 by default
  * @param snapshotEveryBytes a snapshot is taken when the entries applied since the last one have this many bytes, as
- *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much
+ *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much.
+ *                          A state on disk takes none, and a checkpoint after this much or 16 MiB, whichever is less
  * @param keepLogBytes      how much of the log before the newest snapshot is kept, for followers and feeds that lag;
  *                          64 MiB by default
  * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 128 MiB by default,

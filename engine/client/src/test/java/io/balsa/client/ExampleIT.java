@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -50,14 +51,33 @@ class ExampleIT {
         assertFalse(said.contains("Chronicle Software") || said.contains("chronicle.software"), said);
     }
 
-    private String build(String example, List<String> libraries, String phase)
+    @Test
+    @Tag("rocksdb")
+    void aBankOnRocksDbBuildsAndRuns() throws IOException, InterruptedException {
+        final String said = build("engine/example/rocksdb", LIBRARIES, "test");
+        assertTrue(said.contains("Tests run: 10, Failures: 0, Errors: 0, Skipped: 0"), said);
+    }
+
+    /** Prints the figures of docs/state-on-disk.md. */
+    @Test
+    @Tag("rocksdb")
+    @EnabledIfSystemProperty(named = "state.mib", matches = "[1-9]\\d*")
+    void restartsAreMeasured() throws IOException, InterruptedException {
+        final String said = build("engine/example/rocksdb", LIBRARIES, "test", "-Dtest=RestartFigures",
+            "-Dstate.mib=" + System.getProperty("state.mib"), "-Ddata=" + Path.of("target").toAbsolutePath());
+        final List<String> table = said.lines().filter(line -> line.startsWith("|")).toList();
+        assertFalse(table.isEmpty(), said);
+        table.forEach(System.out::println);
+    }
+
+    private String build(String example, List<String> libraries, String... arguments)
         throws IOException, InterruptedException {
         try {
             link(Path.of(System.getProperty("outer.repository")), repository, "io");
             link(Path.of(System.getProperty("outer.repository"), "io"), repository.resolve("io"), "balsa");
             installAll(libraries);
             copy(ROOT.resolve(example));
-            return maven(phase);
+            return maven(arguments);
         } finally {
             for (final Path link : links) {
                 Files.delete(link);
@@ -103,9 +123,10 @@ class ExampleIT {
         }
     }
 
-    private String maven(String phase) throws IOException, InterruptedException {
+    private String maven(String... arguments) throws IOException, InterruptedException {
         final List<String> command = new ArrayList<>(
-            List.of(System.getProperty("outer.maven") + "/bin/mvn", "-B", "-Dmaven.repo.local=" + repository, phase));
+            List.of(System.getProperty("outer.maven") + "/bin/mvn", "-B", "-Dmaven.repo.local=" + repository));
+        command.addAll(List.of(arguments));
         if ("offline=true".equals(System.getProperty("outer.mode"))) {
             command.add("--offline");
         }
