@@ -148,7 +148,7 @@ public final class BalsaNode {
      * Says whether a damaged or wiped directory is to be emptied, and filled again by the peers; see
      * {@link MmapStorage#rebuildIfDamaged(Path, long, int, Durability)}. A sound one is left as it is. Name the group
      * and its durability as well, where they are not the defaults: a wiped directory no longer tells them. A state
-     * {@link OnDisk} is cleared with its directory, or alone if only it is damaged; never that of another member.
+     * {@link OnDisk} is cleared with its directory, or alone if its mark is damaged; never that of another member.
      */
     public BalsaNode rebuild(boolean rebuild) {
         this.rebuild = rebuild;
@@ -218,22 +218,7 @@ public final class BalsaNode {
      */
     public <R> RaftNode<R> start(StateMachine<R> machine) {
         Objects.requireNonNull(machine, "machine");
-        try {
-            return start(machine, true);
-        } catch (LogCorruptException damaged) {
-            if (!rebuild || machine.onDisk().isEmpty()) {
-                throw damaged;
-            }
-            GuardedLogger.of(BalsaNode.class).log(System.Logger.Level.WARNING, groupName + "-" + id + ": "
-                + String.valueOf(damaged.getMessage()).replaceFirst("\\): .*", ")") + ": the state is cleared and"
-                + " rebuilt");
-            return start(machine, false);
-        }
-    }
-
-    /** @param trustsMark false once the mark or its state has turned out to be damaged */
-    private <R> RaftNode<R> start(StateMachine<R> machine, boolean trustsMark) {
-        try (OpenNode node = open(machine.onDisk(), trustsMark)) {
+        try (OpenNode node = open(machine.onDisk())) {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
                 GuardedLogger.of(BalsaNode.class).log(System.Logger.Level.WARNING, "directory " + dir
                     + " was empty: node " + id + " follows but does not vote, since it may have forgotten votes; start "
@@ -271,26 +256,26 @@ public final class BalsaNode {
      * @throws RaftException            when a part cannot be opened: one line that says what to do
      */
     public OpenNode open() {
-        return open(Optional.empty(), true);
+        return open(Optional.empty());
     }
 
     /**
      * As {@link #open()}, for a member whose state is on disk: its mark names the members and stands for the front of
-     * the log. A state that contradicts its mark is rebuilt only by {@link #start}.
+     * the log.
      */
     public OpenNode open(OnDisk state) {
-        return open(Optional.of(state), true);
+        return open(Optional.of(state));
     }
 
-    private OpenNode open(Optional<OnDisk> state, boolean trustsMark) {
+    private OpenNode open(Optional<OnDisk> state) {
         try {
-            return Threads.uninterrupted(() -> openAll(state, trustsMark));
+            return Threads.uninterrupted(() -> openAll(state));
         } catch (OutOfMemoryError e) {
             throw OpenNode.withoutMemory(groupName + "-" + id, e);
         }
     }
 
-    private OpenNode openAll(Optional<OnDisk> state, boolean trustsMark) {
+    private OpenNode openAll(Optional<OnDisk> state) {
         final SortedSet<Integer> ids = new TreeSet<>(members.keySet());
         if (!members.containsKey(id) && !MmapStorage.isEmpty(dir)) {
             ids.add(id); // the directory will say where it is
@@ -313,12 +298,12 @@ public final class BalsaNode {
         if (recovers) {
             directory.requireNeedOfRecovery();
         }
-        final Optional<StateMark> mark = trustsMark ? state.flatMap(StateMark::of) : Optional.empty();
+        final Optional<StateMark> mark = state.flatMap(this::markOf);
         final OpenNode.Preparation preparation =
             rebuild ? directory.rebuild(mark) : directory.formatIfEmpty(standingOfNew(), mark);
         final MmapStorage storage = MmapStorage.open(dir, log, groupName, logThread);
         try {
-            final boolean clears = preparation == OpenNode.Preparation.EMPTIED || !trustsMark;
+            final boolean clears = rebuild && (preparation == OpenNode.Preparation.EMPTIED || mark.isEmpty());
             if (clears) { // behind the lower standing, so that a voter never lacks what it has acknowledged
                 state.ifPresent(BalsaNode::clear);
             }
@@ -342,6 +327,18 @@ public final class BalsaNode {
                 e.addSuppressed(alsoFailed);
             }
             throw e;
+        }
+    }
+
+    /** To a rebuild, a damaged mark is a lost one. */
+    private Optional<StateMark> markOf(OnDisk state) {
+        try {
+            return StateMark.of(state);
+        } catch (LogCorruptException damaged) {
+            if (!rebuild) {
+                throw damaged;
+            }
+            return Optional.empty();
         }
     }
 

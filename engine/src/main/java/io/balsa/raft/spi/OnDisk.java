@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
  * mark}. A restart then applies the entries behind the mark, and snapshots are written only on demand.
  *
  * <p><b>After a crash the state must be exactly that of the mark which {@link #open} returns, and that mark must be no
- * older than that of the last {@link Force} that has returned.</b> The state includes what {@link StateMachine#stateHash}
- * and {@link Timed#now} return.
+ * older than that of the last {@link Force} that has returned.</b> The state includes what
+ * {@link StateMachine#stateHash} and {@link Timed#now} return.
  *
  * <p>The machine must offer {@link StateMachine#freeze}, which is called with all changes committed, and
  * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark.

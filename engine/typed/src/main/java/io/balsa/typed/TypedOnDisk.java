@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface TypedOnDisk<C, R> extends TypedMachine<C, R, byte[]>, OnDisk {
-    /** Returns a view of the committed state that later commands leave unchanged, as {@link StateMachine#freeze} does. */
+    /** Returns a view of the committed state that later commands leave unchanged; see {@link StateMachine#freeze}. */
     StateMachine.View freeze();
 
     /** Fills the cleared state with what a view wrote. It may commit parts of it, without a mark. */

@@ -182,14 +182,10 @@ class OnDiskNodesTest {
     }
 
     @Test
-    void aStateThatIsWipedDamagedOrWrongIsRefusedAndRebuilt() throws IOException {
-        for (final String words : List.of("covers entries up to 0", "is damaged", "is not the one after entry")) {
+    void aStateThatIsWipedOrHasADamagedMarkIsRefusedAndRebuilt() throws IOException {
+        for (final String words : List.of("covers entries up to 0", "is damaged")) {
             runsAlone();
-            database.set(switch (words) {
-                case "is damaged" -> new Commit(Optional.of(new byte[100]), 10);
-                case "is not the one after entry" -> new Commit(database.get().mark(), 11);
-                default -> Commit.EMPTY;
-            });
+            database.set(words.equals("is damaged") ? new Commit(Optional.of(new byte[100]), 10) : Commit.EMPTY);
             assertRefused(member(), words);
             assertRebuiltAs(Standing.REBUILDING);
             Files.move(directory(), dir.resolve(words));
@@ -209,8 +205,10 @@ class OnDiskNodesTest {
     }
 
     @Test
-    void aForeignMarkIsNeverClearedAndOneOfALaterTermCostsTheVote() {
+    void aWrongOrForeignStateIsNeverClearedAndOneOfALaterTermCostsTheVote() {
         final StateMark mark = runsAlone();
+        database.set(new Commit(database.get().mark(), 11));
+        assertRefused(member().rebuild(true), "delete the state");
         replaceMark(mark, mark.clusterId() + 1, mark.term());
         assertRefused(member(), "belongs to cluster");
         assertRefused(member().rebuild(true), "belongs to cluster");

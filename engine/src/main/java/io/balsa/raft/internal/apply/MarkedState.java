@@ -86,19 +86,21 @@ public final class MarkedState {
         final long hash = digests.compared(level);
         if (digests.contradicts(hash, mark.stateHash())) {
             throw contradiction(mark, "its digest is " + Long.toHexString(hash) + ", not "
-                + Long.toHexString(mark.stateHash()), "raise stateHashVersion if stateHash was changed, or else commit"
+                + Long.toHexString(mark.stateHash()), "raise stateHashVersion if stateHash was changed; or else commit"
                     + " only in checkpoint");
         }
         if (machine instanceof Timed && time() != mark.time()) {
-            throw contradiction(mark, "its time is " + time() + ", not " + mark.time(), "commit the time with the data");
+            throw contradiction(mark, "its time is " + time() + ", not " + mark.time(),
+                "commit the time with the data");
         }
         // After kill -9 the mark may be in the page cache alone, and the log is about to rely on it.
         disk.checkpoint(mark.encode()).run();
     }
 
+    /** A rebuild never clears such a state: a changed program would meet this at every member, and lose them all. */
     private static LogCorruptException contradiction(StateMark mark, String finding, String cure) {
         return new LogCorruptException("the state on disk is not the one after entry " + mark.index() + " (" + finding
-            + "): " + cure + ", and " + REBUILD);
+            + "): " + cure + ", delete the state, and " + REBUILD);
     }
 
     private void readSessions(InputStream table) throws IOException {

@@ -46,7 +46,7 @@ final class SimState {
         return false;
     }
 
-    /** Half of all crashes end the process alone, as {@code kill -9} does; in the others a prefix has reached the disk. */
+    /** Half of all crashes spare the page cache, as {@code kill -9} does; the others keep a prefix of it. */
     void crash(RandomGenerator random) {
         if (commits.size() > 1 && random.nextBoolean()) {
             replaceBy(commits.get(random.nextBoolean() ? 0 : random.nextInt(commits.size())));

@@ -53,7 +53,7 @@ public abstract class OnDiskContract<R> {
     private StateMachine<R> machine;
     private int applied;
 
-    private record State(ByteBuffer view, long hash, long time) {
+    private record State(UnsafeBuffer view, long hash, long time) {
     }
 
     /** Returns a machine on the state in this directory, which exists and is empty at first. */
@@ -210,7 +210,7 @@ public abstract class OnDiskContract<R> {
         applyUpTo(STEP);
         checkpoint().run();
         clear();
-        final byte[] whole = states.getLast().view.array();
+        final byte[] whole = states.getLast().view.byteArray();
         assertThrows(Exception.class,
             () -> machine.restore(new ByteArrayInputStream(Arrays.copyOf(whole, whole.length / 2))));
         assertEquals(0, restart(), "the mark of half a restore");
@@ -227,7 +227,7 @@ public abstract class OnDiskContract<R> {
         final StateMachine.View late = view();
         try (ExecutorService writer = Executors.newSingleThreadExecutor();
              ExecutorService forcer = Executors.newSingleThreadExecutor()) {
-            final Future<ByteBuffer> written = writer.submit(() -> bytesOf(early));
+            final Future<UnsafeBuffer> written = writer.submit(() -> bytesOf(early));
             final List<Future<?>> forces = new ArrayList<>();
             while (applied < COMMANDS) {
                 applyUpTo(applied + STEP / 2);
@@ -285,7 +285,7 @@ public abstract class OnDiskContract<R> {
 
     private void restore(int count) throws IOException {
         clear();
-        machine.restore(new ByteArrayInputStream(states.get(count / STEP).view.array()));
+        machine.restore(new ByteArrayInputStream(states.get(count / STEP).view.byteArray()));
         applied = count;
     }
 
@@ -320,9 +320,9 @@ public abstract class OnDiskContract<R> {
         return machine.freeze().orElseThrow(() -> new AssertionError("a machine that is OnDisk must offer a view"));
     }
 
-    private static ByteBuffer bytesOf(StateMachine.View view) throws IOException {
+    private static UnsafeBuffer bytesOf(StateMachine.View view) throws IOException {
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
         view.writeTo(out);
-        return ByteBuffer.wrap(out.toByteArray());
+        return new UnsafeBuffer(out.toByteArray());
     }
 }
