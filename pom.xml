@@ -665,7 +665,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- the bank of engine/example/rocksdb: -Procksdb verify -pl engine/typed -am -->
+      <!-- the bank of engine/example/rocksdb: -Procksdb verify -pl engine/client -am -->
       <id>rocksdb</id>
       <properties>
         <test.groups>rocksdb</test.groups>
