@@ -75,6 +75,12 @@ class AllServicesSeedsTest {
         }
     }
 
+    @Test
+    void aKillFromTheTimeOfFaultsSparesTheHealthyGroup() {
+        simulationOf(601).run(601);
+        simulationOf(1_823).run(1_823);
+    }
+
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */
     @Test
     @Tag("soak")

@@ -38,6 +38,10 @@ final class KillSwitch {
         callsLeft = calls;
     }
 
+    void disarm() {
+        callsLeft = NEVER;
+    }
+
     void fire() {
         fired = true;
         throw new Killed();

@@ -356,6 +356,11 @@ final class SimProcess<R> implements StateMachine<R> {
         killSwitch.arm(calls);
     }
 
+    /** Takes back a kill that has not happened yet. */
+    void spare() {
+        killSwitch.disarm();
+    }
+
     /** Whether its threads run now. */
     boolean isAwake() {
         return !gone && !killSwitch.fired() && world.schedule().now() >= busyUntil;

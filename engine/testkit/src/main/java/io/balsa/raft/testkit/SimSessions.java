@@ -89,7 +89,9 @@ final class SimSessions<R> implements SimWorkload<R> {
     @Override
     public void requireService(Supplier<List<SimNode<R>>> members) {
         final long patienceNs = PATIENCE * plan.timeoutNs();
-        if (!sharesRoom) {
+        if (sharesRoom) {
+            world.nodes().forEach(node -> node.process().ifPresent(SimProcess::spare));
+        } else {
             world.runUntil(world.schedule().now() + patienceNs + plan.timeoutNs()); // earlier submissions end
         }
         for (final SimNode<R> node : members.get()) {
