@@ -11,7 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKey;
@@ -150,12 +149,9 @@ public final class BalsaClient implements AutoCloseable {
     /** As {@link #query}, without waiting; completes on a pooled thread, exceptionally where that throws. */
     public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
                                                             Duration timeout) {
+        final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen = ask(query, question, reading, timeout);
         // Unlike thenApplyAsync, this passes a failure on by the pool as well.
-        return ask(query, question, reading, timeout)
-            .<CompletableFuture<@Nullable A>>handleAsync((seen, thrown) -> thrown == null
-                ? CompletableFuture.<@Nullable A>completedFuture(decode(query, seen).value())
-                : CompletableFuture.<@Nullable A>failedFuture(thrown), futures)
-            .thenCompose(Function.identity());
+        return seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), futures);
     }
 
     private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> ask(Query<Q, ?> query, Q question,

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -249,6 +250,8 @@ class RemoteTest {
             assertFails("serves no group orders", () -> other.query(SUM, "ada", Reading.STALE, TIMEOUT));
         }
         assertFails("closed", () -> other.query(SUM, "ada", Reading.STALE, TIMEOUT));
+        assertInstanceOf(RaftException.class, assertThrows(CompletionException.class,
+            other.queryAsync(SUM, "ada", Reading.STALE, TIMEOUT)::join).getCause());
         assertThrows(IllegalArgumentException.class, () -> BalsaClient.of(List.of()));
         assertThrows(IllegalArgumentException.class, () -> ClientPort.on(addresses.getFirst()).start());
         assertThrows(IllegalArgumentException.class, () -> ClientPort.on(addresses.getFirst())

@@ -27,7 +27,7 @@ public final class QueryDesk {
     public <Q, A> void add(String name, Codec<Q> questions, Codec<A> answers,
                            Function<? super Q, ? extends @Nullable A> function) {
         if (queries.containsKey(name)) {
-            throw new IllegalArgumentException("query " + name + " has an answer already; give each query its own name");
+            throw new IllegalArgumentException("query " + name + " is answered twice; give each its own name");
         }
         queries.put(name, bytes -> {
             final Q question = decode(name, questions, bytes);

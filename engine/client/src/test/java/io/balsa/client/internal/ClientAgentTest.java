@@ -36,6 +36,7 @@ import io.balsa.raft.testkit.Schedule;
 import org.junit.jupiter.api.Test;
 
 /** Plays a client against the ports a, b and c in virtual time. At first a leads, and the others name it. */
+@SuppressWarnings("FutureReturnValueIgnored") // a later outcome, or what the ports saw, tells of the earlier ones
 class ClientAgentTest {
     private static final long HOP_NS = 1_000_000;
     private static final long LONG_NS = 20 * TIMEOUT_NS;
@@ -155,7 +156,7 @@ class ClientAgentTest {
         query(Reading.LEADER).join();
         final long diedNs = schedule.now();
         ports.remove("a");
-        schedule.after(2 * TIMEOUT_NS, () -> { // the latest end of an election; until then both name the dead leader
+        schedule.after(2 * TIMEOUT_NS + 10 * HOP_NS, () -> { // a late election; until then both name the dead leader
             c.leadership = a.leadership;
             b.follow("c:1");
         });
