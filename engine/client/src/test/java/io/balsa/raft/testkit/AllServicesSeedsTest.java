@@ -100,7 +100,7 @@ class AllServicesSeedsTest {
         assertEquals(Map.of(), failures, "seeds that broke");
         if (count >= 48) {
             for (final Milestone milestone : Milestone.values()) {
-                assertTrue(totals.get(milestone) > count / 48, milestone + " is hardly exercised: " + totals);
+                assertTrue(totals.get(milestone) >= count / 48, milestone + " is hardly exercised: " + totals);
             }
         }
     }

@@ -86,7 +86,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             final WallClocks<R> clocks = new WallClocks<>(world, plan);
             clocks.turnOne();
             plan.link().ifPresent(world.network()::setLink);
-            leases.ifPresent(all -> all.start(clients::readByLease));
+            leases.ifPresent(all -> all.start(clients::readByLease, this::cutOff));
             world.startWithin(plan.timeoutNs());
             clients.start();
             workloads.forEach(SimWorkload::start);

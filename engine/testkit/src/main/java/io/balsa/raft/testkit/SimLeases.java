@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -43,23 +44,28 @@ final class SimLeases<R> {
         this.timeoutNs = timeoutNs;
     }
 
-    /** Acts now and then until {@link #stop}; {@code read} asks a node for a read by lease. */
-    void start(Consumer<SimNode<R>> read) {
+    /**
+     * Acts now and then until {@link #stop}.
+     *
+     * @param read    asks a node for a read by lease
+     * @param isolate cuts these nodes off for a while
+     */
+    void start(Consumer<SimNode<R>> read, Consumer<Set<Integer>> isolate) {
         world.nodes().forEach(node -> node.runClockAt(
             random.nextBoolean() ? random.nextBoolean() ? SLOWEST : 1 : random.nextDouble(SLOWEST, 1)));
-        actLater(read, random.nextBoolean());
+        actLater(read, isolate, random.nextBoolean());
     }
 
-    private void actLater(Consumer<SimNode<R>> read, boolean pauses) {
+    private void actLater(Consumer<SimNode<R>> read, Consumer<Set<Integer>> isolate, boolean pauses) {
         world.schedule().after(1 + random.nextLong(timeoutNs), () -> {
             if (!stopped) {
-                act(read, pauses);
-                actLater(read, pauses);
+                act(read, isolate, pauses);
+                actLater(read, isolate, pauses);
             }
         });
     }
 
-    private void act(Consumer<SimNode<R>> read, boolean pauses) {
+    private void act(Consumer<SimNode<R>> read, Consumer<Set<Integer>> isolate, boolean pauses) {
         final SimNode<R> any = world.nodes().get(random.nextInt(world.nodes().size()));
         final SimNode<R> node = random.nextBoolean() ? any : leader().orElse(any);
         final SimProcess<R> process = node.process().filter(SimProcess::isAwake).orElse(null);
@@ -80,6 +86,9 @@ final class SimLeases<R> {
             world.mark(node.id(), Note.FAULT, "pauses within a cycle");
             world.count(Milestone.PAUSE_IN_CYCLE, 1);
             process.pauseInCycle(pauseNs);
+            if (isHeldBy(node)) { // or the frames of its successor would depose it before the read
+                isolate.accept(Set.of(node.id()));
+            }
             world.schedule().after(pauseNs, () -> read.accept(node));
         }
     }
@@ -143,6 +152,7 @@ final class SimLeases<R> {
         leader().ifPresent(node -> {
             final Map<Integer, Integer> priorities =
                 drawPriorities(node.process().orElseThrow().status().members().membership());
+            priorities.replaceAll((id, priority) -> id == node.id() ? 0 : 1 + priority);
             ask(node, priorities, agent -> agent.setPriorities(priorities));
         });
         final long startNs = world.schedule().now();
