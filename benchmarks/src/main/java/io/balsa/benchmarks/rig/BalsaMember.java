@@ -25,9 +25,10 @@ import org.agrona.DirectBuffer;
 
 /** A node of Balsa with its shipped defaults: log on Chronicle Queue, Aeron UDP. */
 final class BalsaMember implements Member {
-    private static final long CLUSTER = 0x2161;
     /** Protects nothing: the node processes of a measurement only need the same one. */
-    private static final String KEY_OF_ZEROS = "A".repeat(43) + "=";
+    static final String KEY_OF_ZEROS = "A".repeat(43) + "=";
+
+    private static final long CLUSTER = 0x2161;
 
     private final RaftNode<Long> node;
     private final Call[] calls = new Call[Caller.MOST_OUTSTANDING];
@@ -125,7 +126,7 @@ final class BalsaMember implements Member {
         node.close();
     }
 
-    private record Replica(SmallMap map) implements StateMachine<Long> {
+    record Replica(SmallMap map) implements StateMachine<Long> {
         @Override
         public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
             return map.put(command, offset, length);

@@ -26,6 +26,8 @@ final class Calls {
         final String call = switch (system) {
             case BALSA, SEALED, CALLS -> read ? "RaftNode.offerRead" : "RaftNode.offer";
             case TYPED -> "TypedNode.submit on virtual threads";
+            case CLIENT -> "CommandStream.submitAsync of a BalsaClient";
+            case RATISCLIENT -> "RaftClient.async().send";
             case JGROUPS -> read ? "RaftHandle.getAsync" : "RaftHandle.setAsync";
             case AERON -> "AeronCluster.offer and pollEgress";
             case SOFAJRAFT -> read ? "Node.readIndex" : "Node.apply";

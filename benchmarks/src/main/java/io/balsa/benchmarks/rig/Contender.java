@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.Closeable;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,6 +24,8 @@ enum Contender {
     TYPED("Balsa, typed submit", "as Balsa, with records as commands and each exactly once, as in the README"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
+    CLIENT("Balsa, remote stream", "as Balsa, with sessions; one ordered stream of a BalsaClient, sealed with a client "
+        + "key; processes only"),
     FOLLOWER("Balsa, at a follower", "as Balsa, with all connections to one follower; sockets only"),
     COUNTER("Balsa, INCR", "as Balsa, with INCR of one key for each write; sockets only"),
     SCRIPT("Balsa, a script", "as Balsa, with a script that increments one key for each write; sockets only"),
@@ -37,6 +40,8 @@ enum Contender {
     RATIS("Ratis 3.3.0", "Netty, synchronous flush (memory: unsafe flush) of up to 1,024 entries, no metadata entries, "
         + "a snapshot every 100,000 entries, called in the leader's process; without writes its reads ask no follower, "
         + "so they never count as best"),
+    RATISCLIENT("Ratis 3.3.0, ordered client", "as Ratis, over gRPC without TLS, which its asynchronous client needs; "
+        + "processes only"),
     ETCD("etcd", "as installed, one gRPC connection to the leader (sockets: one for each operation under way); always "
         + "processes, always forced"),
     REDIS("redis-server", "alone, not replicated, appendfsync always; sockets only");
@@ -71,7 +76,12 @@ enum Contender {
     }
 
     boolean isPeer() {
-        return !isFloor() && !isBalsa() && !isOtherLoad();
+        return !isFloor() && !isBalsa() && !isOtherLoad() && this != CLIENT;
+    }
+
+    /** Tells whether it is measured only where the command line names it. */
+    boolean isOptional() {
+        return this == TCP || this == CALLS || this == CLIENT || this == RATISCLIENT || isOtherLoad();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
@@ -80,7 +90,7 @@ enum Contender {
     }
 
     boolean hasReads() {
-        return !isFloor() && this != TYPED && this != AERON;
+        return !isFloor() && this != TYPED && this != AERON && this != CLIENT && this != RATISCLIENT;
     }
 
     /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
@@ -116,6 +126,7 @@ enum Contender {
     boolean can(Layout layout, boolean forced) {
         return switch (this) {
             case FILES, MAPPED, UDP -> layout == Layout.JVM;
+            case CLIENT, RATISCLIENT -> layout == Layout.PROCESSES;
             case TCP -> layout == Layout.HOSTS;
             case ETCD -> layout != Layout.JVM && forced;
             case REDIS, FOLLOWER, COUNTER, SCRIPT -> layout == Layout.SOCKETS && forced;
@@ -164,6 +175,8 @@ enum Contender {
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
             case BALSA, TYPED, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
+            case CLIENT -> new ClientSubject(nodes);
+            case RATISCLIENT -> new RatisClientSubject(nodes);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
             case ETCD -> new EtcdSubject(nodes, false);
             case REDIS, FOLLOWER, COUNTER, SCRIPT ->
@@ -187,14 +200,16 @@ enum Contender {
             case JGROUPS -> new JgroupsMember(id, setting, answers);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
             case RATIS -> new RatisMember(id, setting, answers);
-            case AERON, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
+            case CLIENT, RATISCLIENT, AERON, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " has its own client");
         };
     }
 
     /** Starts a node of one of the others. */
-    Closeable node(int id, Setting setting, Layout layout) {
+    Closeable node(int id, Setting setting, Layout layout) throws IOException {
         return switch (this) {
+            case CLIENT -> new ClientNode(id, setting);
+            case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
             case BALSA, TYPED, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES,
                 MAPPED, UDP, TCP ->

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 import org.HdrHistogram.Histogram;
 
@@ -119,7 +121,7 @@ final class Measure {
             .<Load>map(blocking -> new BlockingCallers(blocking, List.of(commands), width))
             .orElse(ns -> caller.closedLoop(write, width, ns));
         final boolean first = bytes == plan.sizes().getFirst();
-        warmUp(closed, first ? 1 : LATER_WARM_UPS_SHORTER);
+        warmUp(closed, subject.writesAtLeader(bytes), first ? 1 : LATER_WARM_UPS_SHORTER);
         closedLoops(subject, Cell.Kind.WRITE, bytes, closed);
         if (first) {
             openLoops(subject, caller, write);
@@ -157,7 +159,7 @@ final class Measure {
     private void warmAndMeasure(Subject subject, Caller caller, Cell.Kind kind, Caller.Operation operation)
         throws Exception {
         final IntFunction<Load> closed = width -> ns -> caller.closedLoop(operation, width, ns);
-        warmUp(closed, 1);
+        warmUp(closed, Optional.empty(), 1);
         closedLoops(subject, kind, plan.sizes().getFirst(), closed);
     }
 
@@ -170,11 +172,11 @@ final class Measure {
     }
 
     /** Adds a wide load to those of the plan, since a narrow one alone makes too few calls for the compiler. */
-    private void warmUp(IntFunction<Load> closed, int shorter) throws Exception {
+    private void warmUp(IntFunction<Load> closed, Optional<Load> atLeader, int shorter) throws Exception {
         final Set<Integer> widths = new TreeSet<>(plan.outstanding());
         widths.add(WARM_WIDTH);
         final WarmUp warmUp = new WarmUp(plan.warmNs(plan.layout()) / shorter, plan.warmCapNs(plan.layout()) / shorter);
-        warmUp.run(widths.stream().map(closed::apply).toList());
+        warmUp.run(Stream.concat(widths.stream().map(closed::apply), atLeader.stream()).toList());
         warmed = warmUp.figures();
     }
 
@@ -202,8 +204,17 @@ final class Measure {
         final long otherNs = subject.otherCpuNs();
         final Histogram latencies = load.run(plan.measureNs());
         final Machine after = Machine.now();
-        print(Cell.of(Cell.circumstances(contender, plan, kind, bytes, amount), latencies, before, after,
-            subject.otherCpuNs() - otherNs).with(subject.stages()).with(warmed));
+        final Cell cell = Cell.of(Cell.circumstances(contender, plan, kind, bytes, amount), latencies, before, after,
+            subject.otherCpuNs() - otherNs).with(subject.stages()).with(warmed);
+        final Optional<Load> atLeader = subject.writesAtLeader(bytes);
+        print(kind == Cell.Kind.WRITE && amount == 1 && atLeader.isPresent() ? beside(cell, atLeader.get()) : cell);
+    }
+
+    /** Adds the latency of a caller in the leader. It is taken at once, since a disk's speed drifts within a run. */
+    private Cell beside(Cell remote, Load atLeader) throws Exception {
+        atLeader.run(SETTLE_NS);
+        final double p50us = atLeader.run(plan.measureNs()).getValueAtPercentile(50) / 1e3;
+        return remote.with(Map.of("atLeader.p50us", p50us, "overLeader.p50us", remote.number("p50us") - p50us));
     }
 
     private void failovers() throws Exception {

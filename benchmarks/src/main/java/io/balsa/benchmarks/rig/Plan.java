@@ -24,6 +24,7 @@ import io.balsa.benchmarks.hosts.Link;
  * @param rates       open loop, operations a second
  * @param reads       whether linearizable reads are measured as well
  * @param kills       how often the leader is killed; 0: never
+ * @param killed      the systems whose leaders are killed, of those that are measured
  * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
  * @param rounds      how often each closed loop is measured in one start
  * @param warmNs      the shortest warm-up; three times that where the nodes are processes, which warm up apart
@@ -38,14 +39,15 @@ import io.balsa.benchmarks.hosts.Link;
  * @param hosts       the options of the layout hosts
  */
 record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
-            List<Boolean> durable, List<Integer> rates, boolean reads, int kills, int repeats, int rounds,
-            long warmNs, long warmCapNs, long measureNs, long rateNs, long snapshotNs, List<Path> from,
-            Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
+            List<Boolean> durable, List<Integer> rates, boolean reads, int kills, List<Contender> killed,
+            int repeats, int rounds, long warmNs, long warmCapNs, long measureNs, long rateNs, long snapshotNs,
+            List<Path> from, Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
     static final String USAGE = """
         rig [--quick | --full] [--systems a,b] [--outstanding 1,64] [--size 64,1024] [--layout jvm,processes,sockets]
             [--durability forced,memory] [--rates 1000,20000] [--reads yes|no] [--kills N] [--repeats N]
             [--warmup SECONDS] [--warmup-cap SECONDS] [--seconds SECONDS] [--dir DIR] [--out PATH] [--jvm "OPTIONS"]
-            [--rounds N] [--rate-seconds SECONDS] [--snapshots SECONDS] [--from A.json,B.json]
+            [--rounds N] [--rate-seconds SECONDS] [--snapshots SECONDS] [--from A.json,B.json] [--killed a,b]
+        rig --clients ...
         rig --layout hosts [--link lan,zones,regions20,regions80,narrow,lossy,100mbit+20ms+1%+256kib]
             [--systems tcp,sealed,balsa,etcd,sofajraft] [--measures small,large,pipelined,down,snapshot]
             [--rmem-max machine,212992] [--tcp cubic|bbr] [--large BYTES] [--state BYTES] [--repeats N] ...""";
@@ -59,6 +61,8 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 parser.quick();
             } else if (name.equals("--full")) {
                 parser.full();
+            } else if (name.equals("--clients")) {
+                parser.clients();
             } else if (i + 1 == args.size()) {
                 throw new IllegalArgumentException(name + " needs a value");
             } else {
@@ -122,9 +126,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
             List.of("--outstanding", "--rates", "--reads", "--warmup-cap", "--rounds", "--rate-seconds", "--snapshots");
 
         private final Set<String> given = new TreeSet<>();
-        private List<Contender> systems = Arrays.stream(Contender.values())
-            .filter(any -> any != Contender.TCP && any != Contender.CALLS && !any.isOtherLoad())
-            .toList();
+        private List<Contender> systems = Arrays.stream(Contender.values()).filter(any -> !any.isOptional()).toList();
         private List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
         private List<Integer> sizes = List.of(64, 1024);
         private List<Layout> layouts = List.of(Layout.JVM);
@@ -132,6 +134,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         private List<Integer> rates = List.of();
         private boolean reads;
         private int kills;
+        private List<Contender> killed = List.of(Contender.values());
         private int repeats = 5;
         private int rounds = 1;
         private double warm = 4;
@@ -169,6 +172,20 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
             kills = 10;
         }
 
+        void clients() {
+            systems = List.of(Contender.CLIENT, Contender.AERON, Contender.RATISCLIENT);
+            layouts = List.of(Layout.PROCESSES);
+            sizes = List.of(64);
+            outstanding = List.of(1, 1024);
+            repeats = 2;
+            rounds = 3;
+            seconds = 1;
+            warm = 10;
+            warmCap = 10;
+            kills = 9;
+            killed = List.of(Contender.CLIENT);
+        }
+
         void option(String name, String value) {
             given.add(name);
             switch (name) {
@@ -183,6 +200,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 case "--rates" -> rates = list(value, Integer::valueOf);
                 case "--reads" -> reads = oneOf(value, "yes", "no").equals("yes");
                 case "--kills" -> kills = Integer.parseInt(value);
+                case "--killed" -> killed = list(value, Contender::named);
                 case "--repeats" -> repeats = Integer.parseInt(value);
                 case "--rounds" -> rounds = Integer.parseInt(value);
                 case "--warmup" -> warm = Double.parseDouble(value);
@@ -220,8 +238,8 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 require(rate > 0 && rate * rateSeconds <= Timeline.MOST_OPERATIONS, "an open loop has 1 to "
                     + Timeline.MOST_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
             }
-            return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, kills, repeats, rounds,
-                nanos(warm), nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), from,
+            return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, kills, killed, repeats,
+                rounds, nanos(warm), nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), from,
                 dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions,
                 new HostsPlan(links, trials, rmemMax, tcp, largeBytes, stateBytes));
         }

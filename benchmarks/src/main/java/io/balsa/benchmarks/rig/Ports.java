@@ -10,7 +10,7 @@ import io.balsa.benchmarks.hosts.Hosts;
 final class Ports {
     /** The port of a node at which {@link Gate} listens. */
     static final int GATE = 9;
-    /** The port of a node at which {@link HostedMembers} watch it. */
+    /** The port of a node at which {@link HostedMembers} watch it, or a {@link ClientSubject} has it time itself. */
     static final int CONTROL = 8;
 
     /** The property that is true where each node has a host of its own; else all are on loopback. */

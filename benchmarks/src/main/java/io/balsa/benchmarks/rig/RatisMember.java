@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.rig;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.stream.IntStream;
 
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -19,6 +21,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -30,8 +33,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * A node of Apache Ratis that takes operations in its own process. Through Ratis's client they would run one at a
- * time, because the Netty server waits for each reply before it reads the connection's next request.
+ * A node of Apache Ratis that takes operations in its own process. Through Ratis's client and Netty they would run
+ * one at a time, because that server waits for each reply before it reads the connection's next request.
  */
 final class RatisMember implements Member {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.nameUUIDFromBytes(new byte[1]));
@@ -47,23 +50,43 @@ final class RatisMember implements Member {
 
     RatisMember(int id, Setting setting, Answers answers) throws IOException {
         this.answers = answers;
-        final List<RaftPeer> peers = IntStream.range(0, Subject.NODES)
-            .mapToObj(peer -> RaftPeer.newBuilder().setId("n" + peer).setAddress(Ports.address(peer, 0)).build())
-            .toList();
-        server = RaftServer.newBuilder().setServerId(peers.get(id).getId()).setGroup(RaftGroup.valueOf(GROUP, peers))
-            .setProperties(properties(id, setting)).setOption(RaftStorage.StartupOption.RECOVER)
-            .setStateMachine(new RatisReplica()).build();
+        server = described(id, setting, SupportedRpcType.NETTY);
         server.start();
         info = server.getDivision(GROUP).getInfo();
         // The server's method of the same name passes each request to a pool and waits for it, which halves the rate.
         division = (RaftClientAsynchronousProtocol) server.getDivision(GROUP);
     }
 
-    private static RaftProperties properties(int id, Setting setting) {
+    /** Starts a node for a {@link RatisClientSubject}. */
+    static Closeable forClients(int id, Setting setting) throws IOException {
+        final RaftServer server = described(id, setting, SupportedRpcType.GRPC);
+        server.start();
+        return server;
+    }
+
+    static RaftGroup group() {
+        return RaftGroup.valueOf(GROUP, IntStream.range(0, Subject.NODES)
+            .mapToObj(peer -> RaftPeer.newBuilder().setId("n" + peer).setAddress(Ports.address(peer, 0)).build())
+            .toList());
+    }
+
+    static int idOf(RaftPeerId peer) {
+        return Integer.parseInt(peer.toString().substring(1));
+    }
+
+    private static RaftServer described(int id, Setting setting, SupportedRpcType rpc) throws IOException {
+        return RaftServer.newBuilder().setServerId(RaftPeerId.valueOf("n" + id)).setGroup(group())
+            .setProperties(properties(id, setting, rpc)).setOption(RaftStorage.StartupOption.RECOVER)
+            .setStateMachine(new RatisReplica()).build();
+    }
+
+    private static RaftProperties properties(int id, Setting setting, SupportedRpcType rpc) {
         final RaftProperties properties = new RaftProperties();
-        RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.NETTY);
+        RaftConfigKeys.Rpc.setType(properties, rpc);
         NettyConfigKeys.Server.setHost(properties, Ports.host(id));
         NettyConfigKeys.Server.setPort(properties, Ports.of(id, 0));
+        GrpcConfigKeys.Server.setHost(properties, Ports.host(id));
+        GrpcConfigKeys.Server.setPort(properties, Ports.of(id, 0));
         RaftServerConfigKeys.setStorageDir(properties, List.of(setting.home(id).toFile()));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !setting.forced());
         RaftServerConfigKeys.Log.setForceSyncNum(properties, MOST_ENTRIES_OF_A_FORCE);
@@ -83,6 +106,8 @@ final class RatisMember implements Member {
             Rpc.setFirstElectionTimeoutMin(properties, Rpc.TIMEOUT_MIN_DEFAULT);
             Rpc.setFirstElectionTimeoutMax(properties, Rpc.TIMEOUT_MAX_DEFAULT);
         }
+        System.getProperties().stringPropertyNames().stream().filter(name -> name.startsWith("raft."))
+            .forEach(name -> properties.set(name, System.getProperty(name)));
         return properties;
     }
 
@@ -93,8 +118,11 @@ final class RatisMember implements Member {
 
     @Override
     public boolean propose(int slot, Command command) {
-        return submit(slot, RaftClientRequest.writeRequestType(),
-            Message.valueOf(UnsafeByteOperations.unsafeWrap(command.bytes())));
+        return submit(slot, RaftClientRequest.writeRequestType(), message(command));
+    }
+
+    static Message message(Command command) {
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(command.bytes()));
     }
 
     @Override
@@ -106,18 +134,21 @@ final class RatisMember implements Member {
         final RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(client).setCallId(++calls)
             .setServerId(server.getId()).setGroupId(GROUP).setType(type).setMessage(message).build();
         try {
-            final CompletableFuture<RaftClientReply> unused =
-                division.submitClientRequestAsync(request).whenComplete((reply, failure) -> {
-                    if (failure == null && reply.isSuccess()) {
-                        answers.done(slot);
-                    } else {
-                        answers.failed(slot, String.valueOf(failure == null ? reply : failure));
-                    }
-                });
+            tell(answers, slot, division.submitClientRequestAsync(request));
         } catch (IOException e) {
             answers.failed(slot, e.toString());
         }
         return true;
+    }
+
+    static void tell(Answers answers, int slot, CompletableFuture<RaftClientReply> outcome) {
+        final CompletableFuture<RaftClientReply> unused = outcome.whenComplete((reply, failure) -> {
+            if (failure == null && reply.isSuccess()) {
+                answers.done(slot);
+            } else {
+                answers.failed(slot, String.valueOf(failure == null ? reply : failure));
+            }
+        });
     }
 
     @Override

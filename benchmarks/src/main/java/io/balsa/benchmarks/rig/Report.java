@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.Results.Topic;
 import io.balsa.raft.RaftStatus;
@@ -34,6 +35,7 @@ final class Report {
             for (boolean forced : List.of(true, false)) {
                 for (int bytes : plan.sizes()) {
                     printLoads(out, new Topic(layout, forced, Cell.Kind.WRITE, bytes), plan.outstanding());
+                    printBesideLeader(out, new Topic(layout, forced, Cell.Kind.WRITE, bytes));
                     printStages(out, new Topic(layout, forced, Cell.Kind.WRITE, bytes));
                     printLoads(out, new Topic(layout, forced, Cell.Kind.RATE, bytes), plan.rates());
                     TailReport.all(plan, results, new Topic(layout, forced, Cell.Kind.RATE, bytes))
@@ -106,6 +108,17 @@ final class Report {
         final long capped = Arrays.stream(results.values(topic, system, load, "steady")).filter(is -> is == 0).count();
         return String.format(Locale.ROOT, "%.0f", Results.median(seconds))
             + (capped == 0 ? "" : ", " + capped + " of " + seconds.length + " not steady");
+    }
+
+    private void printBesideLeader(PrintStream out, Topic topic) {
+        if (results.medianOf(topic, Contender.CLIENT, 1, "atLeader.p50us").isEmpty()) {
+            return;
+        }
+        out.printf("%none write at a time, p50 us (min-max); each difference is of two loads in a row in one group%n%n"
+            + "| %s | RaftNode.submit in the leader's process | difference |%n|---|---|---|%n| %s |%n",
+            Contender.CLIENT.label(), Stream.of("p50us", "atLeader.p50us", "overLeader.p50us")
+                .map(name -> spread(results.values(topic, Contender.CLIENT, 1, name), "%,.0f"))
+                .collect(Collectors.joining(" | ")));
     }
 
     private void printStages(PrintStream out, Topic topic) {

@@ -133,7 +133,7 @@ public final class Rig {
                     }
                 }
             }
-            if (first && plan.kills() > 0 && system.can(Layout.PROCESSES, true)) {
+            if (first && plan.kills() > 0 && plan.killed().contains(system) && system.can(Layout.PROCESSES, true)) {
                 jobs.add(new Job(system, Layout.PROCESSES, true, List.of("--kills", String.valueOf(plan.kills()))));
             }
         }

@@ -30,6 +30,11 @@ interface Subject extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns a load that the leader's own process runs and times, one write at a time, to compare a client with. */
+    default Optional<Load> writesAtLeader(int bytes) {
+        return Optional.empty();
+    }
+
     /** Hands over a linearizable read of one value; false as for a write. */
     default boolean read(int slot) throws Exception {
         throw new UnsupportedOperationException("no linearizable reads here");

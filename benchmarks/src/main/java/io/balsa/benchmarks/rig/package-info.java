@@ -8,6 +8,7 @@
  *                 sealed (with a cluster key),
  *                 jgroups, aeron, sofajraft, ratis, etcd, redis;
  *                 only when named, calls (Balsa with the other log writer),
+ *                 as processes client (Balsa's remote stream) and ratisclient,
  *                 and at sockets follower (SET there), counter (INCR of one
  *                 key) and script (the same by EVAL)
  * --layout        jvm; processes; sockets (servers as users start them); hosts    jvm
@@ -19,6 +20,7 @@
  * --size          bytes of a command                                              64,1024
  * --reads         yes: linearizable reads too                                     no
  * --kills         how often the leader gets SIGKILL                               0
+ * --killed        the systems that --kills applies to                             all
  * --repeats       fresh starts of each system                                     5
  * --rounds        how often each closed loop is measured in one start             1
  * --seconds       for each figure                                                 3
@@ -29,6 +31,9 @@
  * --jvm           more options for the measured JVMs, which have 1 GiB of heap
  * --quick         outstanding 1,64,1024, 3 repeats, 1.5 seconds, a warm-up of
  *                 2 to 20 seconds, and sealed only where --systems names it
+ * --clients       client, aeron and ratisclient as processes; 64 bytes,
+ *                 outstanding 1,1024; 2 repeats of 3 rounds of 1 second after a
+ *                 warm-up of 30; 9 kills of Balsa's leader
  * </pre>
  *
  * <h2>Method</h2>
@@ -48,6 +53,8 @@
  * <li>The system {@code typed} blocks in {@code TypedNode.submit}, with a record of a key and a string. In a closed
  * loop in one JVM each outstanding command is a virtual thread that repeats the call. Elsewhere each command starts a
  * virtual thread. It keeps the default snapshots, while {@code balsa} takes them only on request.
+ * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one
+ * write outstanding, a thread in the leader's process times {@code RaftNode.submit} for equally long.
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and
  * the hypervisor took. Above 0.3 of a core, distrust the row.
  * <li>A start lasts until the first write is answered. A failover lasts from the kill until a later write is answered;
@@ -100,6 +107,9 @@
  * {@code RaftClient}, the rate is therefore that of one command at a time, whatever the load. Its reads are
  * {@code LINEARIZABLE}, but {@code ReadIndexHeartbeats} asks the followers only once for each commit index: the table
  * of reads shows it, and never takes it for the best peer.
+ * <li>{@code ratisclient}, {@code RaftClient.async().send}: the same settings over gRPC, which the asynchronous client
+ * needs, and a window above the load in the place of 100. gRPC's own settings are the defaults; the servers take
+ * others as in {@code --jvm -Draft.grpc.server.async.request.thread.pool.size=2}.
  * <li>etcd, from the PATH or {@code ETCD}: {@code Put} and linearizable {@code Range} over gRPC at the leader.
  * <li>redis-server: one process, {@code appendfsync always}, no snapshots.
  * </ul>

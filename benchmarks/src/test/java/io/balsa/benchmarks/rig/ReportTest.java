@@ -62,6 +62,20 @@ final class ReportTest {
     }
 
     @Test
+    void aRemoteClientStandsBesideTheLeadersOwnCaller() {
+        final Plan plan = Plan.parse(List.of("--clients"));
+        final List<Cell> cells = new ArrayList<>();
+        for (double over : List.of(90.0, 140.0, 100.0)) {
+            cells.add(cell(plan, Contender.CLIENT, 1, 2_000, 400 + over)
+                .with(Map.of("atLeader.p50us", 400.0, "overLeader.p50us", over)));
+        }
+        final String text = printed(plan, new Results(cells));
+        assertTrue(text.contains("| **500** (490-540) | **400** (400-400) | **100** (90-140) |"), text);
+        assertEquals(List.of(Contender.CLIENT), plan.killed());
+        assertFalse(Contender.CLIENT.isPeer());
+    }
+
+    @Test
     void aTableNamesTheCallsOfTheSystemsThatItHolds() {
         final Plan plan = Plan.parse(List.of("--size", "64"));
         final String text = printed(plan, measured(plan));
