@@ -19,6 +19,7 @@ import io.balsa.client.internal.LocalMember;
 import io.balsa.client.internal.QueryDesk;
 import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.Wire;
+import io.balsa.client.internal.admin.AdminDesk;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Leadership;
@@ -124,6 +125,7 @@ final class SimPorts<R> {
         new QueryDesk(group, member).add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
         CommandDesk.serve(group, member, BYTES, replies);
         FeedDesk.serve(group, member);
+        AdminDesk.serve(group, new SimAdministered(process, world.schedule()));
         return new Dispatcher(List.of(group));
     }
 

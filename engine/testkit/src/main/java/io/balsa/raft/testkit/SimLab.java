@@ -258,6 +258,10 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         world.schedule().after(ns, action);
     }
 
+    SimWorld<R> world() {
+        return world;
+    }
+
     /** To wait for more than time. */
     public Scripts scripts() {
         return scripts;

@@ -1,0 +1,121 @@
+package io.balsa.raft.testkit;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.ClientAgent;
+import io.balsa.client.internal.PortOperation;
+import io.balsa.client.internal.PortRequest;
+import io.balsa.client.internal.Requester;
+import io.balsa.client.internal.Response;
+import io.balsa.client.internal.Wire;
+import io.balsa.client.internal.admin.AdminCalls;
+import io.balsa.client.internal.admin.AdminLine;
+import io.balsa.raft.spi.Codec;
+
+/** Gives the scripts of a lab administrators, whose real calls reach the real desks of {@link SimPorts}. */
+public final class SimAdmins {
+    private final SimLab<Long> lab;
+    private final SimPorts<Long> ports;
+
+    /** Until {@link #heal}, the administrators' messages are lost, late and repeated. */
+    public SimAdmins(SimLab<Long> lab, long electionTimeoutNs) {
+        this.lab = lab;
+        ports = new SimPorts<>(lab.world(), electionTimeoutNs, Codec.LONG);
+    }
+
+    public void heal() {
+        ports.heal();
+    }
+
+    public Endpoint port(int server) {
+        return ports.addresses().get(server);
+    }
+
+    /** Returns where the server's peers reach it. */
+    public String address(int server) {
+        return lab.world().network().addressOf(server);
+    }
+
+    /** Returns a client that asks this server first. */
+    public Client connect(int first) {
+        return new Client(first);
+    }
+
+    /** One administrator, for one script at a time. */
+    public final class Client implements AdminLine, Wire {
+        public final AdminCalls calls = new AdminCalls(this, lab.world().newRandom());
+        private final Wire wire = ports.connect(this::wake);
+        private final List<Runnable> held = new ArrayList<>();
+        private final ClientAgent agent;
+        private Scripts.Gate news = lab.scripts().gate();
+        private int holds = -1;
+        private int deafTo = -1;
+
+        private Client(int first) {
+            final List<Endpoint> addresses = new ArrayList<>(ports.addresses());
+            addresses.addFirst(port(first));
+            agent = new ClientAgent(addresses, SimPorts.GROUP, this, lab::nowNs);
+        }
+
+        /** Keeps the requests of this operation back. */
+        public void hold(PortOperation operation) {
+            holds = operation.number();
+        }
+
+        /** Loses the answers to this operation. */
+        public void loseAnswers(PortOperation operation) {
+            deafTo = operation.number();
+        }
+
+        public boolean holdsSome() {
+            return !held.isEmpty();
+        }
+
+        /** Sends what was kept back, and hinders nothing from now on. */
+        public void release() {
+            holds = -1;
+            deafTo = -1;
+            held.forEach(Runnable::run);
+            held.clear();
+        }
+
+        private void wake() {
+            news.open();
+        }
+
+        @Override
+        public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+            final int operation = PortRequest.decode(request).operation();
+            if (operation != holds) {
+                return wire.send(port, request, operation == deafTo ? lost -> {} : onAnswer);
+            }
+            held.add(() -> wire.send(port, request, onAnswer));
+            return () -> {};
+        }
+
+        @Override
+        public boolean isTransferring() {
+            return false;
+        }
+
+        @Override
+        public Response await(Function<Requester, CompletableFuture<Response>> request) {
+            final CompletableFuture<Response> response = request.apply(agent.requester());
+            for (agent.doWork(); !response.isDone(); agent.doWork()) {
+                news = lab.scripts().gate();
+                news.await(agent.dueNs() - nowNs());
+            }
+            return response.resultNow();
+        }
+
+        @Override
+        public long nowNs() {
+            return lab.nowNs();
+        }
+    }
+}
