@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.ClientGrant.Right;
+import io.balsa.client.internal.PortOperation;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeFence;
 import io.balsa.raft.RaftStatus;
@@ -44,6 +46,16 @@ class AdminMessagesTest {
         assertEquals(SURVEY, Survey.decode(SURVEY.encode()));
         assertEquals(OFFER, BackupOffer.decode(OFFER.encode()));
         CHANGES.forEach(change -> assertEquals(change, WantedChange.decode(change.encode())));
+    }
+
+    /** A client begins with one operation, so its own calls never show the rights of those that follow. */
+    @Test
+    void eachOperationHasItsRight() {
+        assertEquals(List.of(Right.ADMIN), Stream.of(AdminOperations.STATUS, AdminOperations.SURVEY,
+            AdminOperations.CHANGE, AdminOperations.HAND_OVER, AdminOperations.SNAPSHOT)
+            .map(PortOperation::right).distinct().toList());
+        assertEquals(List.of(Right.BACKUP), Stream.of(AdminOperations.BACKUP_READ, AdminOperations.BACKUP_OPEN,
+            AdminOperations.BACKUP_CHUNK, AdminOperations.BACKUP_CLOSE).map(PortOperation::right).distinct().toList());
     }
 
     @Test
