@@ -81,7 +81,7 @@ final class SimLeases<R> {
         } else if (kind == 1 || (kind > 8 && members.members().stream().allMatch(one -> one.priority() == 0))) {
             final Map<Integer, Integer> priorities = drawPriorities(members);
             ask(node, priorities, agent -> agent.setPriorities(priorities));
-        } else if (kind < 5 && pauses && process.timed().isEmpty()) { // an agent stamps commands with its cycle's time
+        } else if (kind < 5 && pauses) {
             final long pauseNs = 1 + random.nextLong(4 * timeoutNs);
             world.mark(node.id(), Note.FAULT, "pauses within a cycle");
             world.count(Milestone.PAUSE_IN_CYCLE, 1);

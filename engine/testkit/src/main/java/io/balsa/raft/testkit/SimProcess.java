@@ -158,6 +158,9 @@ final class SimProcess<R> implements StateMachine<R> {
         }
         final long callsBefore = killSwitch.calls();
         final long nowNs = readNs < 0 ? node.clock() : readNs;
+        if (readNs >= 0) {
+            world.trueTime().onPauseInCycle(node.clock() - readNs);
+        }
         readNs = -1;
         final boolean led = status.role() == Role.LEADER;
         final int work;

@@ -25,6 +25,7 @@ final class TrueTime {
     private final Map<Long, Double> appendedMs = new HashMap<>();
     private long jumpedNs;
     private long jumpedAtNs;
+    private long pausedNs;
     private long checkedIndex;
     /** The running lifetime that has least to spare; null while no timer runs. */
     private Start tightest;
@@ -45,13 +46,21 @@ final class TrueTime {
         jumpedAtNs = schedule.now();
     }
 
+    /**
+     * A process has paused within a cycle. An agent stamps commands with its cycle's time, so from now on a lifetime
+     * may be short by that much.
+     */
+    void onPauseInCycle(long ns) {
+        pausedNs += ns;
+    }
+
     boolean hasJumpedWithin(long ns) {
         return jumpedNs > 0 && schedule.now() - jumpedAtNs <= ns;
     }
 
     /** Returns by how much monotonic clocks may have outrun true time since the run began. */
     long mostGainedMs() {
-        return (long) Math.ceil((schedule.now() * DRIFT + jumpedNs) / NS_PER_MS);
+        return (long) Math.ceil((schedule.now() * DRIFT + jumpedNs + pausedNs) / NS_PER_MS);
     }
 
     private double passedMs() {
@@ -87,7 +96,8 @@ final class TrueTime {
     }
 
     private void requireNotEarly(Start end) {
-        if (tightest != null && end.gainMs() > tightest.gainMs() + ROUNDING_MS) {
+        final double slackMs = ROUNDING_MS + pausedNs / NS_PER_MS;
+        if (tightest != null && end.gainMs() > tightest.gainMs() + slackMs) {
             throw new Violation("Lease: a lifetime of " + (end.toldMs - tightest.toldMs) + " ms that began at index "
                 + tightest.index + " ends at index " + end.index + ", after " + (long) (end.trueMs - tightest.trueMs)
                 + " ms of true time");

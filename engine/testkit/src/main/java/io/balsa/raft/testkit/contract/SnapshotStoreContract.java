@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +147,7 @@ public abstract class SnapshotStoreContract {
     void theLargestConfigurationFits() throws Exception {
         final Membership.Entry members = new Membership.Entry(Long.MAX_VALUE, new Membership(Levels.newest(),
             IntStream.rangeClosed(1, Membership.MOST_MEMBERS).mapToObj(id -> new Membership.Member(id, true, true, true,
-                Long.MIN_VALUE + id, "a".repeat(255))).toList()));
+                Long.MIN_VALUE + id, "a".repeat(255), 255)).toList(), Duration.ofMillis(Integer.MAX_VALUE)));
         final Snapshot sent = other.save(10, 3, 77, members, view(SMALL));
         final Receiving receiving = store.receive(sent);
         transfer(sent, receiving, sent.length());
