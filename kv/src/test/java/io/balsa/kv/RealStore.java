@@ -53,6 +53,16 @@ public final class RealStore implements AutoCloseable {
         return KvClient.connect(Arrays.stream(of).mapToObj(id -> address(servers.get(id).port())).toList(), TIMEOUT);
     }
 
+    /** The engine of this node, which {@link KvNode} keeps to itself. */
+    public RaftNode<KvReply> raft(int id) {
+        return nodes.get(id);
+    }
+
+    /** Where clients reach the nodes. */
+    public List<String> addresses() {
+        return servers.stream().map(server -> address(server.port())).toList();
+    }
+
     public RaftStatus status(int id) {
         return nodes.get(id).status();
     }

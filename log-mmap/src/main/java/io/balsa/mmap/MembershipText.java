@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Formats a membership as one line: {@code level 2: 1 voter 10.0.0.1:9000 store 5704e, 4 learner ...}. During a change,
  * a member may be a {@code former voter} or a {@code future voter}.
+ * A lease and priorities show where they are set.
  */
 @NullMarked
 public final class MembershipText {
@@ -18,12 +19,14 @@ public final class MembershipText {
     }
 
     public static String of(Membership membership) {
-        return "level " + membership.level() + ": " + (membership.members().isEmpty() ? "nobody"
+        final String lease = membership.lease().isZero() ? "" : ", lease " + membership.lease().toMillis() + "ms";
+        return "level " + membership.level() + lease + ": " + (membership.members().isEmpty() ? "nobody"
             : membership.members().stream().map(MembershipText::of).collect(Collectors.joining(", ")));
     }
 
     private static String of(Member member) {
         return member.id() + " " + roles(member) + " " + (member.address().isEmpty() ? "" : member.address() + " ")
+            + (member.priority() == 0 ? "" : "priority " + member.priority() + " ")
             + "store " + (member.store() == Membership.ANY_STORE ? "any" : Long.toHexString(member.store()));
     }
 

@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,9 @@ class LevelTwoTest {
         assertEquals("level 1: nobody", MembershipText.of(new Membership(1, List.of())));
         assertEquals("level 3: 9 learner store any", MembershipText.of(new Membership(3,
             List.of(new Membership.Member(9, false, false, false, Membership.ANY_STORE, "")))));
+        assertEquals("level 5, lease 250ms: 9 voter priority 2 store any", MembershipText.of(new Membership(5,
+            List.of(new Membership.Member(9, true, false, false, Membership.ANY_STORE, "", 2)),
+            Duration.ofMillis(250))));
     }
 
     /**

@@ -41,6 +41,13 @@ class KvSimulationTest {
         Seeds.playOrReplay(simulation, SEEDS);
     }
 
+    @Test
+    @Tag("slow")
+    void alsoInAGroupWithALeaseAndPriorities() throws InterruptedException {
+        Seeds.playOrReplay(simulation.withLeases().withReplay(seed -> "mvn -q -pl kv -am -Pslow verify"
+            + " -Dtest=KvSimulationTest#alsoInAGroupWithALeaseAndPriorities -Dseed=" + seed), 20);
+    }
+
     /** More of the same: {@code mvn -pl kv -am -Psoak verify -Dtest=KvSimulationTest -Dseeds=100000}. */
     @Test
     @Tag("soak")
