@@ -64,7 +64,9 @@ public final class RaftAgent<R> {
     /**
      * One duty cycle.
      *
-     * @param cycleNowNs the time in nanoseconds of one monotonic clock, never negative
+     * @param cycleNowNs the time in nanoseconds of one monotonic clock, never negative. In a group with a lease, read
+     *                   the clock anew for each call: a cached time can make {@link Reading#LEASE} stale. A time that
+     *                   is merely repeated is safe, but such reads then take a round
      * @return how much was done; 0 means idle
      * @throws RuntimeException when this node must stop: its disk or network failed, its state machine threw, its
      *                          state differs from the majority's, or an invariant broke. Call {@link #fail} or
@@ -211,7 +213,7 @@ public final class RaftAgent<R> {
 
     /**
      * As {@link RaftNode#setLease}; completes as {@link #change} does. Any thread. An agent has no wall clock, so its
-     * lease relies on the clock of {@link #doWork} alone.
+     * lease relies on the clock of {@link #doWork} alone. Every member must read that clock anew for each call.
      */
     public CompletableFuture<ChangeOutcome> setLease(Duration length) {
         return parts.changes.ask(ChangeFields.ofLease(length));
@@ -222,7 +224,11 @@ public final class RaftAgent<R> {
         return parts.changes.ask(ChangeFields.ofPriorities(priorities));
     }
 
-    /** Returns when this leader's lease ends, by the clock of {@link #doWork}; {@link Long#MIN_VALUE} without one. */
+    /**
+     * Returns when this leader's lease ends, by the clock of {@link #doWork}; {@link Long#MIN_VALUE} without one. It
+     * serves checks and displays only. Read with {@link Reading#LEASE}: the state machine can lack committed commands
+     * while the lease is valid.
+     */
     public long leaseEndNs() {
         return parts.reads.leaseEndNs();
     }

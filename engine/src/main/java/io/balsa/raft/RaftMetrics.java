@@ -16,11 +16,20 @@ import org.jspecify.annotations.NullMarked;
  * @param stages            the durations of sampled commands, by {@link RaftStatus.Stage#name}
  * @param followers         the other members, while this node leads
  * @param clockOffsets      how the wall clocks differ, while this node leads a group that is told the time
+ * @param leases            how well the lease has served while this node led
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                           Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                          List<Follower> followers, ClockOffsets clockOffsets) {
+                          List<Follower> followers, ClockOffsets clockOffsets, Leases leases) {
+    /** Makes metrics without counts of leases. */
+    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
+                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
+                       List<Follower> followers, ClockOffsets clockOffsets) {
+        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
+            clockOffsets, new Leases(0, 0, 0));
+    }
+
     /** Makes metrics without offsets of clocks. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
@@ -38,6 +47,17 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
     public record ClockOffsets(OptionalLong dateMs, Map<Integer, Long> peersMs) {
         /** Nothing is known. */
         public static final ClockOffsets NONE = new ClockOffsets(OptionalLong.empty(), Map.of());
+    }
+
+    /**
+     * Counts the reads with {@link Reading#LEASE} at the leader of a group that has a lease.
+     *
+     * @param readsByLease those that needed no round
+     * @param readsByRound those that found no valid lease
+     * @param drops        how often the leader gave up a valid lease because its wall clock and its monotonic clock
+     *                     had parted
+     */
+    public record Leases(long readsByLease, long readsByRound, long drops) {
     }
 
     /**

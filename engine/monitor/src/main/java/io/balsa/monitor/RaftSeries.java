@@ -24,6 +24,9 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         elections(status);
         log(status);
         calls(metrics.calls());
+        if (!status.members().membership().lease().isZero()) {
+            leases(metrics.leases());
+        }
         snapshots(status.snapshots());
         metrics.followers().forEach(this::follower);
         clocks(metrics.clockOffsets());
@@ -84,6 +87,13 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         sink.counter("raft_read_index_failed_total", "Reads refused by the engine.", calls.readsRefused());
         reads("linearizable", calls.linearizableReads());
         reads("bounded", calls.boundedReads());
+    }
+
+    private void leases(RaftMetrics.Leases leases) {
+        sink.counter("raft_lease_reads_total", "Reads that the leader's lease confirmed.", leases.readsByLease());
+        sink.counter("raft_lease_fallbacks_total", "Reads by lease that took a round instead.", leases.readsByRound());
+        sink.counter("raft_lease_drops_total", "Leases given up because the wall clock and the monotonic clock parted.",
+            leases.drops());
     }
 
     private void reads(String consistency, Durations durations) {

@@ -3,12 +3,14 @@ package io.balsa.monitor;
 import static io.balsa.monitor.Watched.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +21,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Reading;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -106,6 +112,21 @@ class MetricsTest {
                 .forEach(name -> assertEquals(own.get(name), bound.get(name), 1e-6, name));
         }
         assertEquals(List.of(), registry.getMeters());
+    }
+
+    @Test
+    void aGroupWithALeaseCountsItsReadsByLease() {
+        try (Watched one = Watched.alone(dir, machine, true).ready()) {
+            Watched.await(() -> one.node().leadership().level() >= Levels.LEADER_POLICY);
+            assertInstanceOf(ChangeOutcome.Done.class, one.node().setLease(Duration.ofMillis(100), PATIENCE));
+            assertInstanceOf(LookOutcome.Seen.class, one.node().look(() -> 1, Reading.LEASE, PATIENCE));
+            one.monitor().refresh();
+            final PrometheusText text = new PrometheusText();
+            one.monitor().collect(text);
+            final Map<String, Double> own = series(text.toString());
+            assertEquals(1, own.get("raft_lease_reads_total") + own.get("raft_lease_fallbacks_total"));
+            assertTrue(own.containsKey("raft_lease_drops_total"));
+        }
     }
 
     private static Map<String, Double> series(String text) {

@@ -33,6 +33,11 @@ public interface Effects {
     /** Appends the no-op that opens this leader's term. */
     void appendNoOp(long index, long term);
 
+    /** Whether the log has room for a no-op now. */
+    default boolean mayAppendNoOp() {
+        return true;
+    }
+
     /** Whether the log has room for this one now. */
     default boolean mayAppend(Configuration configuration) {
         return true;

@@ -78,7 +78,7 @@ final class Lease implements Rows.Table {
      * only with the log of that moment, so it cannot win once a later entry is committed.
      */
     void recover() {
-        if (calledIndex == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppend(group.newest())) {
+        if (calledIndex == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppendNoOp()) {
             log.append(state.currentTerm, 1);
             effects.appendNoOp(log.lastIndex(), state.currentTerm);
         }

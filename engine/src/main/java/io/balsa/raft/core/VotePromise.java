@@ -5,12 +5,13 @@ package io.balsa.raft.core;
  * timeout ends the promise; only a hand-over overrides it.
  *
  * <p>An input carries the time at which its cycle began, and a pause can put that before the frame was even sent. So a
- * promise holds at once, and its length counts from the next cycle.
+ * promise holds at once, and its length counts from the next cycle with a later time: a driver that repeats a time
+ * may have read it before the pause.
  */
 final class VotePromise {
     private long cycleNs;
     private long endNs;
-    /** The longest promise made in this cycle. */
+    /** The longest promise made since the time last advanced. */
     private long madeNs;
 
     VotePromise(long nowNs) {
@@ -23,9 +24,11 @@ final class VotePromise {
     }
 
     void onCycle(long nowNs) {
-        cycleNs = nowNs;
-        endNs = endNs();
-        madeNs = 0;
+        if (nowNs > cycleNs) {
+            cycleNs = nowNs;
+            endNs = endNs();
+            madeNs = 0;
+        }
     }
 
     boolean holds() {

@@ -123,6 +123,11 @@ final class NodeEffects implements Effects, Rows.Table {
     }
 
     @Override
+    public boolean mayAppendNoOp() {
+        return log.roomFor(0) == RaftLog.Room.YES;
+    }
+
+    @Override
     public boolean mayAppend(Configuration configuration) {
         return log.roomFor(((Members) configuration).membership().encode().length) == RaftLog.Room.YES;
     }

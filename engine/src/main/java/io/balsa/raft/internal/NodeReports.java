@@ -66,6 +66,7 @@ public final class NodeReports {
             parts.effects.meters().read(), parts.callers.meters().read(submitted + parts.slots.taken()),
             parts.stages.totals(), parts.snapshots.meters().read(parts.events.diskIsFull(), parts.log.forces()),
             List.copyOf(followers), parts.time.filter(time -> status.role() == Role.LEADER)
-                .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE));
+                .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE),
+            parts.reads.leaseCounts());
     }
 }

@@ -24,6 +24,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@code version} is 1 up to level 2, and 2 above it: the programs of level 2 check only the version. It is 3
  * where there is a lease or a priority, which need {@link Levels#LEADER_POLICY}.
  *
+ * <p>This record and {@link Member} hold a group's settings and may gain components, so they do not suit record
+ * patterns. Store a membership with {@link #encode}, which omits nothing.
+ *
  * @param level   which messages and formats all members know, see {@link Levels}
  * @param members 63 at most
  * @param lease   how long a member that has heard the leader helps to elect no other, in whole milliseconds; zero for a
@@ -66,7 +69,10 @@ public record Membership(int level, List<Member> members, Duration lease) {
             "a lease or a priority needs level " + Levels.LEADER_POLICY + ", not " + level);
     }
 
-    /** Lists the members of a group without leases. */
+    /**
+     * Lists the members of a group without leases. To copy a membership, use {@link #withMembers} or
+     * {@link #withLevel}, which keep the lease.
+     */
     public Membership(int level, List<Member> members) {
         this(level, members, Duration.ZERO);
     }
@@ -92,7 +98,7 @@ public record Membership(int level, List<Member> members, Duration lease) {
             require(priority >= 0 && priority <= 0xFF, "the priority of member " + id + ": 0 to 255, not " + priority);
         }
 
-        /** Describes a member of priority 0. */
+        /** Describes a member of priority 0. To copy a member, use the {@code with} methods, which keep it. */
         public Member(int id, boolean votes, boolean voted, boolean willVote, long store, String address) {
             this(id, votes, voted, willVote, store, address, 0);
         }

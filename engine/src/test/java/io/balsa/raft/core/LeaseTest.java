@@ -31,7 +31,7 @@ class LeaseTest {
 
     /** The next cycle follows at once, and another one so much later. */
     private static Server later(Server server, long millis) {
-        return server.wasHeldUpFor(0).wasHeldUpFor(millis).forgets();
+        return server.goesOnAtOnce().wasHeldUpFor(millis).forgets();
     }
 
     /** Server 2 follows server 1, and the promise of its start is over. */
@@ -92,6 +92,13 @@ class LeaseTest {
     void aPromiseCountsFromTheCycleAfterAPause() {
         final Server voter = following(member(2));
         assertFalse(votes(voter.wasHeldUpFor(LEASE_MS + 50), 2), "the heartbeat may have come at the end of the pause");
+        assertTrue(votes(later(voter, LEASE_MS), 9));
+    }
+
+    @Test
+    void aRepeatedTimeDoesNotBeginThePromise() {
+        final Server voter = following(member(2)).wasHeldUpFor(0);
+        assertFalse(votes(voter.wasHeldUpFor(LEASE_MS + 50), 2), "both cycles may have run at the end of a pause");
         assertTrue(votes(later(voter, LEASE_MS), 9));
     }
 

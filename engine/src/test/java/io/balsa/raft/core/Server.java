@@ -285,6 +285,13 @@ final class Server implements Effects {
         return this;
     }
 
+    /** The next cycle follows after one nanosecond. */
+    Server goesOnAtOnce() {
+        core();
+        nowNs++;
+        return wasHeldUpFor(0);
+    }
+
     /** Takes commands from a client, and ends the cycle. */
     Server proposes(int commands) {
         for (int i = 0; i < commands; i++) {

@@ -104,6 +104,30 @@ class LeaseReadsTest {
         assertInstanceOf(LookOutcome.NotReadable.class, await(read));
     }
 
+    @Test
+    void aTimeThatIsRepeatedAfterAPauseJudgesNoRead() {
+        final long cycleNs = group.nowNs(1);
+        cutOffNode1();
+        group.suspends(1, false, this::hasSuccessor);
+        final CompletableFuture<LookOutcome<Integer>> read = look(1, Reading.LEASE);
+        group.agent(1).doWork(cycleNs);
+        group.agent(1).doWork(cycleNs);
+        assertInstanceOf(LookOutcome.NotReadable.class, await(read));
+    }
+
+    @Test
+    void theLeaderCountsReadsByLeaseAndThoseThatTookARound() {
+        assertInstanceOf(LookOutcome.Seen.class, await(look(1, Reading.LEASE)));
+        final CompletableFuture<LookOutcome<Integer>> inRepeatedTime = look(1, Reading.LEASE);
+        group.cycle();
+        group.agent(1).doWork(group.nowNs(1));
+        assertInstanceOf(LookOutcome.Seen.class, await(inRepeatedTime));
+        await(look(1, Reading.LEADER));
+        await(look(2, Reading.LEASE));
+        assertEquals(new RaftMetrics.Leases(1, 1, 0), group.parts(1).reads.leaseCounts());
+        assertEquals(new RaftMetrics.Leases(0, 0, 0), group.parts(2).reads.leaseCounts());
+    }
+
     /** This is the limit that the manual states, and no bug. */
     @Test
     void aLeaderWhoseClockStoodStillReadsAStaleState() {
@@ -124,6 +148,7 @@ class LeaseReadsTest {
         cutOffNode1();
         group.suspends(1, true, this::hasSuccessor);
         assertInstanceOf(LookOutcome.NotReadable.class, await(look(1, Reading.LEASE)));
+        assertEquals(new RaftMetrics.Leases(0, 1, 1), group.parts(1).reads.leaseCounts());
     }
 
     @Test

@@ -3,12 +3,14 @@ package io.balsa.raft.internal.call;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
 import org.agrona.collections.IntArrayQueue;
 
 /**
  * Answers reads by the leader's lease. A read can arrive after a long pause within a cycle, so it is judged by the time
- * of the next cycle.
+ * of the next cycle. Where that time is no later, it may be from before the pause, and the read takes a round.
  */
 final class LeaseReads {
     private static final long MILLISECOND_NS = 1_000_000;
@@ -23,6 +25,10 @@ final class LeaseReads {
     /** The range of the wall clock's lead over the monotonic one, since the lease was last dropped. */
     private long leastLeadMs = Long.MAX_VALUE;
     private long mostLeadMs = Long.MIN_VALUE;
+    private long latestNs = Long.MIN_VALUE;
+    private long byLease;
+    private long fellBack;
+    private long drops;
 
     LeaseReads(RaftCore core, Callers callers) {
         this.core = core;
@@ -48,10 +54,17 @@ final class LeaseReads {
         if (wallMillis != null && core.leaseNs() > 0) {
             compareClocks(nowNs);
         }
+        final boolean isLater = nowNs > latestNs;
+        latestNs = Math.max(latestNs, nowNs);
         if (asked.isEmpty()) {
             return;
         }
-        final boolean isValid = nowNs < core.leaseEndNs();
+        final boolean isValid = isLater && nowNs < core.leaseEndNs();
+        if (isValid) {
+            byLease += asked.size();
+        } else if (core.role() == Role.LEADER) {
+            fellBack += asked.size();
+        }
         while (!asked.isEmpty()) {
             if (isValid) {
                 confirmed.admit(asked.pollInt());
@@ -68,10 +81,15 @@ final class LeaseReads {
         leastLeadMs = Math.min(leastLeadMs, leadMs);
         mostLeadMs = Math.max(mostLeadMs, leadMs);
         if (mostLeadMs - leastLeadMs > Math.max(2, core.leaseNs() / MILLISECOND_NS / 10)) { // 2 ms may be rounding
+            drops += nowNs < core.leaseEndNs() ? 1 : 0;
             core.dropLease();
             leastLeadMs = leadMs;
             mostLeadMs = leadMs;
         }
+    }
+
+    RaftMetrics.Leases counts() {
+        return new RaftMetrics.Leases(byLease, fellBack, drops);
     }
 
     /** Returns how many reads were let go. */

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.call;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.Reading;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
@@ -62,6 +63,10 @@ public final class Reads {
     /** As {@link RaftCore#leaseEndNs}. */
     public long leaseEndNs() {
         return core.leaseEndNs();
+    }
+
+    public RaftMetrics.Leases leaseCounts() {
+        return leased.counts();
     }
 
     /** A cycle begins. */
