@@ -64,7 +64,8 @@ public record Membership(int level, List<Member> members, Duration lease) {
         require(members.stream().mapToInt(Member::id).distinct().count() == members.size(),
             "members: each id once, not " + members.stream().map(Member::id).toList());
         require(!lease.isNegative() && lease.compareTo(Duration.ofMillis(Integer.MAX_VALUE)) <= 0
-            && lease.getNano() % 1_000_000 == 0, "lease: zero or whole milliseconds, below 24 days, not " + lease);
+            && lease.equals(Duration.ofMillis(lease.toMillis())),
+            "lease: zero or whole milliseconds, below 24 days, not " + lease);
         require(level >= Levels.LEADER_POLICY || !hasPolicy(members, lease),
             "a lease or a priority needs level " + Levels.LEADER_POLICY + ", not " + level);
     }

@@ -1,7 +1,9 @@
 package io.balsa.raft.testkit;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
@@ -130,7 +132,7 @@ final class SimWorld<R> {
     private final LeaderCompleteness leaderCompleteness;
     private final FrameView frame = new FrameView();
     private final SimTransfers transfers = new SimTransfers();
-    private final long[] milestones = new long[Milestone.values().length];
+    private final Map<Milestone, Long> milestones = new EnumMap<>(Milestone.class);
     private long fingerprint;
     private long snapshots;
     /** Whether snapshots hold the hash with its version, or none. Their state is then checked at a restore only. */
@@ -465,11 +467,11 @@ final class SimWorld<R> {
     }
 
     void count(Milestone what, long times) {
-        milestones[what.ordinal()] += times;
+        milestones.merge(what, times, Long::sum);
     }
 
     long counted(Milestone what) {
-        return milestones[what.ordinal()];
+        return milestones.getOrDefault(what, 0L);
     }
 
     /** How many snapshots were taken. */
