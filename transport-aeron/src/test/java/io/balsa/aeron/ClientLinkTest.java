@@ -83,6 +83,19 @@ final class ClientLinkTest {
     }
 
     @Test
+    void shortDatagramsAndGrowingTermsWorkUnderKeys() {
+        final RequestLink port =
+            open(LinkRole.port(Optional.of(ClientKeys.parse(BOTH)), LinkLimits.OF_CLIENTS, ECHO), new BetweenHosts());
+        final RequestLink client = open(LinkRole.client(Optional.of(BOB)), new BetweenHosts());
+        final byte[] message = new byte[1 << 20];
+        new SplittableRandom(1).nextBytes(message);
+        for (int round = 0; round < 2; round++) {
+            assertArrayEquals(message, client.ask(port.address(), message, PATIENCE).join());
+        }
+        assertEquals(0, port.sealStatus().damaged() + client.sealStatus().damaged());
+    }
+
+    @Test
     void anUnknownKeyAndNoKeyReachNoHandler() throws InterruptedException {
         final RequestLink port = port(ClientKeys.parse(line("ada", ADA, "query")), this::tellGrant);
         final CompletableFuture<byte[]> unknown = send(client(BOB), port, "unknown");
@@ -272,8 +285,11 @@ final class ClientLinkTest {
     }
 
     private RequestLink open(LinkRole role) {
-        return keep(RequestLink.open(HOST, RequestLink.ANY_PORT, dir, role, InetAddress::getByName,
-            EmbeddedAeron.Tuning.NONE));
+        return open(role, EmbeddedAeron.Tuning.NONE);
+    }
+
+    private RequestLink open(LinkRole role, EmbeddedAeron.Tuning tuning) {
+        return keep(RequestLink.open(HOST, RequestLink.ANY_PORT, dir, role, InetAddress::getByName, tuning));
     }
 
     private RequestLink client(ClientKey key) {
