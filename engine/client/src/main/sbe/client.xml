@@ -81,6 +81,7 @@
     <field name="term" id="3" type="int64"/>
     <group name="entries" id="4" dimensionType="groupSizeEncoding">
       <field name="index" id="5" type="int64"/>
+      <field name="term" id="8" type="int64"/>
       <field name="time" id="6" type="uint8" description="Whether the content is millis, elapsedMs and latestMs"/>
       <data name="content" id="7" type="varDataEncoding"/>
     </group>

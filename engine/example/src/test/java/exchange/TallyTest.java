@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import io.balsa.node.BalsaNode;
@@ -66,7 +67,10 @@ class TallyTest {
     void aStream(@TempDir Path dir) {
         try (TypedNode<Command, Long> node = TypedNode.start(BalsaNode.development(dir), new Tally())) {
             CommandStream<Command, Long> stream = node.stream();
-            stream.submitAsync(new Add("ada", 5), timeout);
+            CompletableFuture<SubmitOutcome<Long>> first = stream.submitAsync(new Add("ada", 5), timeout);
+            if (first.getNow(null) instanceof SubmitOutcome.Rejected<Long> rejected) {
+                rejected.orElseThrow(); // it is left out, so the next one must not follow
+            }
             long sum = stream.submitAsync(new Add("ada", -3), timeout).join().orElseThrow(); // always the second
             stream.close();
             assertEquals(2, sum);

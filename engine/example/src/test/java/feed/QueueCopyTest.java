@@ -1,6 +1,7 @@
 package feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,12 +11,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandStream;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
+import net.openhft.chronicle.core.time.TimeProvider;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import org.junit.jupiter.api.Test;
@@ -30,6 +34,9 @@ class QueueCopyTest {
     @TempDir
     private Path dir;
     private long tailed;
+    /** The queue begins a file each day. Its clock stands still, so it rolls exactly where a test says. */
+    private long day = 20_000;
+    private final TimeProvider clock = () -> TimeUnit.DAYS.toMillis(day);
 
     /** Steps are numbered from 0, without gaps. */
     record Step(long number) {}
@@ -54,7 +61,8 @@ class QueueCopyTest {
                 Runtime.getRuntime().halt(1);
             });
             threads.start(() -> count(node, node.read(counter::snapshot, timeout), timeout));
-            threads.start(() -> copy(node, Path.of(args[0], "queue"), Long.parseLong(args[1]), timeout));
+            final long nowMs = Long.parseLong(args[2]);
+            threads.start(() -> copy(node, Path.of(args[0], "queue"), nowMs, Long.parseLong(args[1]), timeout));
             System.in.read();
             Runtime.getRuntime().halt(0);
         }
@@ -69,8 +77,8 @@ class QueueCopyTest {
             }
         }
 
-        private static void copy(TypedNode<Step, Long> node, Path queue, long fatal, Duration timeout) {
-            try (QueueCopy<Step> copy = new QueueCopy<>(queue, (step, document) -> {
+        private static void copy(TypedNode<Step, Long> node, Path queue, long nowMs, long fatal, Duration timeout) {
+            try (QueueCopy<Step> copy = new QueueCopy<>(queue, () -> nowMs, (step, document) -> {
                 document.write("number").int64(step.number());
                 if (step.number() == fatal) {
                     Runtime.getRuntime().halt(9); // in the middle of a document, with the queue's lock held
@@ -85,12 +93,46 @@ class QueueCopyTest {
 
     @Test
     void aTailerSeesEachCommandOnceAcrossCrashes() throws IOException, InterruptedException {
-        try (ChronicleQueue queue = ChronicleQueue.single(dir.resolve("queue").toString());
+        try (ChronicleQueue queue = ChronicleQueue.singleBuilder(dir.resolve("queue")).timeProvider(clock).build();
             ExcerptTailer tailer = queue.createTailer()) {
             run(tailer, 100, 100);
             assertEquals(100, tailed);
+            day++;
+            run(tailer, 100, 0); // leaves a newest file without a whole document
+            assertEquals(100, tailed);
             run(tailer, NEVER, 400);
+            day++;
             run(tailer, NEVER, 400);
+        }
+    }
+
+    @Test
+    void aWriterThatThrowsRepeatsNothing() {
+        final Duration timeout = Duration.ofSeconds(60);
+        final AtomicBoolean fails = new AtomicBoolean(true);
+        try (TypedNode<Step, Long> node = TypedNode.start(BalsaNode.development(dir.resolve("node")), new Counter());
+            QueueCopy<Step> copy = new QueueCopy<>(dir.resolve("queue"), clock, (step, document) -> {
+                document.write("number").int64(step.number());
+                if (step.number() == 2 && fails.getAndSet(false)) {
+                    throw new ArithmeticException();
+                }
+            });
+            ChronicleQueue queue = ChronicleQueue.singleBuilder(dir.resolve("queue")).timeProvider(clock).build();
+            ExcerptTailer tailer = queue.createTailer()) {
+            node.enableFeed(timeout).orElseThrow();
+            for (int number = 0; number < 4; number++) {
+                node.submit(new Step(number), timeout).orElseThrow();
+            }
+            assertThrows(ArithmeticException.class, () -> {
+                while (fails.get()) {
+                    copy.copyFrom(node, timeout);
+                }
+            });
+            while (tailed < 4) {
+                if (!readNext(tailer)) {
+                    copy.copyFrom(node, timeout);
+                }
+            }
         }
     }
 
@@ -99,7 +141,7 @@ class QueueCopyTest {
         final List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Service.class.getName(), dir.toString(),
-            Integer.toString(fatal)));
+            Integer.toString(fatal), Long.toString(clock.currentTimeMillis())));
         final Path log = dir.resolve("service.log");
         final Process service = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile())
             .start();
@@ -125,7 +167,7 @@ class QueueCopyTest {
 
     private boolean readNext(ExcerptTailer tailer) {
         return tailer.readDocument(document -> {
-            QueueCopy.readPosition(document);
+            assertTrue(QueueCopy.readPosition(document).term() > 0, "the position checks the history");
             assertEquals(tailed++, document.read("number").int64());
         });
     }

@@ -1,12 +1,8 @@
 package io.balsa.raft;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,31 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the replies
  */
 @NullMarked
-public final class CommandStream<C, R extends @Nullable Object> implements AutoCloseable {
-    private final StreamAgent<R> agent;
-    private final Function<? super C, byte[]> encoder;
-    private final Runnable wake;
-    private final Executor futures;
-    private final BooleanSupplier mayWait;
-
+public interface CommandStream<C, R extends @Nullable Object> extends AutoCloseable {
     /**
-     * Presents an agent to callers, for the code that owns the agent. Programs call {@link RaftNode#stream()}.
-     *
-     * @param wake    makes the owner call {@link StreamAgent#doWork} soon
-     * @param futures completes the callers' futures
-     * @param mayWait whether the calling thread may wait for the owner
-     */
-    public CommandStream(StreamAgent<R> agent, Function<? super C, byte[]> encoder, Runnable wake, Executor futures,
-                         BooleanSupplier mayWait) {
-        this.agent = Objects.requireNonNull(agent, "agent");
-        this.encoder = Objects.requireNonNull(encoder, "encoder");
-        this.wake = Objects.requireNonNull(wake, "wake");
-        this.futures = Objects.requireNonNull(futures, "futures");
-        this.mayWait = Objects.requireNonNull(mayWait, "mayWait");
-    }
-
-    /**
-     * Adds a command to the stream. The call waits only while {@link StreamAgent#WINDOW} commands or 16 MiB are under
+     * Adds a command to the stream. The call waits only while 1,024 commands or 16 MiB are under
      * way, and that counts for {@code timeout}; in the state machine or a completion it never waits.
      *
      * <ul>
@@ -61,27 +35,15 @@ public final class CommandStream<C, R extends @Nullable Object> implements AutoC
      *
      * @return completes on a pooled thread, never exceptionally; actions chained to several futures run in any order
      */
-    public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
-        final byte[] bytes = encoder.apply(Objects.requireNonNull(command, "command"));
-        final CompletableFuture<SubmitOutcome<R>> outcome = agent.submit(bytes, timeout, mayWait.getAsBoolean());
-        final CompletableFuture<SubmitOutcome<R>> told =
-            outcome.isDone() ? outcome : outcome.thenApplyAsync(Function.identity(), futures);
-        wake.run();
-        return told;
-    }
+    CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout);
 
     /** Returns why the stream has ended, in one line; empty while it runs, and where {@link #close} has ended it. */
-    public Optional<String> failure() {
-        return agent.failure();
-    }
+    Optional<String> failure();
 
     /**
      * Rejects new commands, and returns at once. The stream goes on until each earlier command has an outcome; those
      * that are {@code Unknown} by then stay so.
      */
     @Override
-    public void close() {
-        agent.close();
-        wake.run();
-    }
+    void close();
 }

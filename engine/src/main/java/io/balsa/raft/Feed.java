@@ -21,8 +21,10 @@ public sealed interface Feed<C> {
         return switch (this) {
             case Gone<C> gone -> new Gone<>(gone.reason());
             case Batch<C> batch -> new Batch<>(batch.entries().stream().<Entry<D>>map(entry -> switch (entry) {
-                case Command<C> command -> new Command<>(command.index(), decoder.apply(command.command()));
-                case Time<C> time -> new Time<>(time.index(), time.millis(), time.elapsedMs(), time.latestMs());
+                case Command<C> command ->
+                    new Command<>(command.index(), command.term(), decoder.apply(command.command()));
+                case Time<C> time ->
+                    new Time<>(time.index(), time.term(), time.millis(), time.elapsedMs(), time.latestMs());
             }).toList(), batch.next());
         };
     }
@@ -71,14 +73,17 @@ public sealed interface Feed<C> {
         }
     }
 
-    /** One call of the state machine. */
+    /** One command or time of the state machine. Its calls of {@code onLevel} are not in the feed. */
     sealed interface Entry<C> {
         /** Returns its index in the log. Indexes rise, and leave out the entries that the machine did not see. */
         long index();
+
+        /** Returns its term. With the index and the batch's cluster it makes the position just behind this entry. */
+        long term();
     }
 
     /** A command that was applied. */
-    record Command<C>(long index, C command) implements Entry<C> {
+    record Command<C>(long index, long term, C command) implements Entry<C> {
     }
 
     /**
@@ -90,7 +95,7 @@ public sealed interface Feed<C> {
      * @param elapsedMs since the time before, by the leader's monotonic clock; -1 unless the group counts lifetimes
      * @param latestMs  what the wall clocks of a majority had not passed, or {@link Long#MAX_VALUE}
      */
-    record Time<C>(long index, long millis, long elapsedMs, long latestMs) implements Entry<C> {
+    record Time<C>(long index, long term, long millis, long elapsedMs, long latestMs) implements Entry<C> {
         /** Makes the calls that the members made, of a copy of their machine that has seen all earlier entries. */
         public void tell(Timed machine) {
             if (elapsedMs < 0) {

@@ -99,7 +99,7 @@ public final class RaftAgent<R> {
      * {@link #doWork} or {@link #close}.
      */
     public CommandStream<byte[], R> stream() {
-        return new CommandStream<>(parts.openStream(), Function.identity(), () -> {}, Runnable::run, () -> false);
+        return parts.openStream().forCallers(Function.identity(), () -> {}, Runnable::run, () -> false);
     }
 
     /** As {@link RaftNode#submitInOrder}. Any thread; completes as {@link #submit(byte[], Duration)} does. */

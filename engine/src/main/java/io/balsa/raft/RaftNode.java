@@ -161,8 +161,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Opens a stream whose commands are applied in the order of the calls, each once. It needs level 5: below it, the
-     * first timeout ends the stream, and its commands are rejected as {@code NOT_UPGRADED}. Close it after use.
+     * Opens a stream whose commands are applied in the order of the calls, each once. It needs level 5: once a lower
+     * one is confirmed, the stream ends and its commands are {@code NOT_UPGRADED}. Close it after use.
      *
      * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
      */
@@ -173,8 +173,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** As above, for commands that {@code encoder} turns into bytes, on the caller's thread. */
     public <C> CommandStream<C, R> stream(Function<? super C, byte[]> encoder) {
         Objects.requireNonNull(encoder, "encoder");
-        return new CommandStream<>(runner.parts().openStream(), encoder, runner::wake, runner.futures(),
-            runner::mayWait);
+        return runner.parts().openStream().forCallers(encoder, runner::wake, runner.futures(), runner::mayWait);
     }
 
     /**
@@ -204,8 +203,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Returns the commands and times that this member has applied after a position. While there are none it waits, and
-     * after {@code timeout} or an interrupt the batch is empty. The group keeps nothing for a consumer, so the feed
-     * reaches back as far as the log: see {@link RaftConfig#keepLogBytes()}. Sessions need {@link #enableFeed} first.
+     * after {@code timeout} or an interrupt the batch is empty. A batch that has passed only entries without effect is
+     * empty too, so that does not mean "caught up". The group keeps nothing for a consumer, so the feed reaches back as
+     * far as the log: see {@link RaftConfig#keepLogBytes()}. Sessions need {@link #enableFeed} first.
      *
      * @param maxBytes how much of the log one batch covers at most, unless its only entry is longer
      * @throws RaftException when the member is overloaded, removed or stopped; the position is valid at the others

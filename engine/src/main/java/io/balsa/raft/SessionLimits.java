@@ -4,7 +4,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Bounds the memory of sessions. With too many sessions the one used longest ago expires, with too many replies the one
- * that has most. The limits travel in the entry that opens a session: those of the last opener count on all members.
+ * that has most. Once a group has had a {@link CommandStream}, abandoned sessions give way to busy ones there as well.
+ * The limits travel in the entry that opens a session: those of the last opener count on all members.
  *
  * @param sessions how many stay open, 1 to 1,048,576: one for each member, and one for each client with its own
  * @param replies  how many are kept in all, 1 to 16,777,216: one for each command that may still be repeated. They are

@@ -8,9 +8,12 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
@@ -53,7 +56,6 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     private long session = NO_SESSION;
     private @Nullable CompletableFuture<SubmitOutcome<Long>> opening;
-    private boolean needsUpgrade;
     private long firstUnanswered = 1;
     private long firstUnsent = 1;
     private long next = 1;
@@ -75,7 +77,7 @@ public final class StreamAgent<R extends @Nullable Object> {
      * @param <R> the replies
      */
     public interface Route<R extends @Nullable Object> {
-        /** Asks for a session, as {@link RaftNode#openSession} does. */
+        /** Asks for a session, as {@link RaftNode#openSession} does. {@code NOT_UPGRADED} ends the stream. */
         CompletableFuture<SubmitOutcome<Long>> openSession();
 
         /** Makes one attempt, as {@link RaftNode#submitInOrder} does. The array must stay unchanged. */
@@ -119,6 +121,39 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
+     * Returns the stream that programs use.
+     *
+     * @param wake    makes the owner call {@link #doWork} soon
+     * @param futures completes the callers' futures
+     * @param mayWait whether the calling thread may wait for the owner
+     */
+    public <C> CommandStream<C, R> forCallers(Function<? super C, byte[]> encoder, Runnable wake, Executor futures,
+                                              BooleanSupplier mayWait) {
+        return new CommandStream<>() {
+            @Override
+            public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
+                final byte[] bytes = encoder.apply(Objects.requireNonNull(command, "command"));
+                final CompletableFuture<SubmitOutcome<R>> outcome = submit(bytes, timeout, mayWait.getAsBoolean());
+                final CompletableFuture<SubmitOutcome<R>> told =
+                    outcome.isDone() ? outcome : outcome.thenApplyAsync(Function.identity(), futures);
+                wake.run();
+                return told;
+            }
+
+            @Override
+            public Optional<String> failure() {
+                return failure;
+            }
+
+            @Override
+            public void close() {
+                closed = true;
+                wake.run();
+            }
+        };
+    }
+
+    /**
      * Takes a copy of a command, or rejects it at once, as when the window is full. Any thread.
      *
      * @return completes on the owner's thread, as {@link CommandStream#submitAsync} describes
@@ -127,7 +162,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         return submit(command, timeout, false);
     }
 
-    CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom) {
+    private CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom) {
         long leftNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         if (bytes.length > maxCommandBytes || closed) {
             return rejected(closed ? Reason.STOPPED : Reason.TOO_LARGE);
@@ -166,6 +201,14 @@ public final class StreamAgent<R extends @Nullable Object> {
         closed = true;
     }
 
+    /** Closes the stream for a reason that its callers do not know, and makes that its failure. Owner's thread. */
+    public void close(String reason) {
+        if (!closed) {
+            failure = Optional.of(reason);
+            closed = true;
+        }
+    }
+
     /** Returns whether the stream has ended, so that its owner can drop it. Any thread. */
     public boolean hasEnded() {
         return ended;
@@ -197,7 +240,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
         if (wasClosed && !ended && !isWaitedFor()) {
             releaseReplies();
-            end(Optional.empty(), new SubmitOutcome.Unknown<>(Cause.STOPPED));
+            end(failure, new SubmitOutcome.Unknown<>(Cause.STOPPED));
             work++;
         }
         return work;
@@ -238,10 +281,12 @@ public final class StreamAgent<R extends @Nullable Object> {
         opening = route.openSession();
         whenAnswered(opening, outcome -> {
             opening = null;
-            needsUpgrade = outcome instanceof SubmitOutcome.Rejected<Long> no && no.reason() == Reason.NOT_UPGRADED;
             if (outcome instanceof SubmitOutcome.Applied<Long> opened) {
                 session = opened.reply();
                 pauseNs = 0;
+            } else if (outcome instanceof SubmitOutcome.Rejected<Long> no && no.reason() == Reason.NOT_UPGRADED) {
+                end(Optional.of("a stream needs a group of level 5: run this version on all members, then ask for"
+                    + " Change.upgrade() or `member upgrade`"), new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
             } else {
                 pause();
             }
@@ -271,7 +316,11 @@ public final class StreamAgent<R extends @Nullable Object> {
                 return false;
             }
             if (thrown == null) {
-                action.accept(answer);
+                try {
+                    action.accept(answer);
+                } catch (RuntimeException | Error e) { // the future would swallow it, and the stream stand still
+                    stop("the stream could not take an answer (" + e + "): read the state and open another stream");
+                }
             } else {
                 final Throwable refusal = thrown instanceof CompletionException ? thrown.getCause() : thrown;
                 stop(refusal == null || refusal.getMessage() == null ? thrown.toString() : refusal.getMessage());
@@ -346,10 +395,6 @@ public final class StreamAgent<R extends @Nullable Object> {
             final Command<R> command = at(sequence);
             if (command.deadlineNs > cycleNs) {
                 timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs);
-            } else if (needsUpgrade) {
-                end(Optional.of("a stream needs a group of level 5: run this version on all members, then ask for"
-                    + " Change.upgrade() or `member upgrade`"), new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
-                answered++;
             } else if (command.outcome.complete(new SubmitOutcome.Unknown<>(Cause.TIMEOUT))) {
                 answered++;
             }

@@ -160,6 +160,15 @@ class StreamAgentTest {
     }
 
     @Test
+    void anAnswerThatCannotBeTakenEndsTheStream() {
+        final CompletableFuture<SubmitOutcome<Long>> outcome = agent.submit(new byte[1], FOREVER);
+        passes(0);
+        openings.getLast().complete(new Applied<>(1, null));
+        assertEquals(new Unknown<Long>(Cause.STOPPED), outcome.getNow(null));
+        assertTrue(agent.failure().orElseThrow().contains("NullPointerException"));
+    }
+
+    @Test
     void aCommandThatIsTooLongForAMemberEndsTheStream() {
         final CompletableFuture<SubmitOutcome<Long>> outcome = underWay(1, FOREVER).getFirst();
         attempts.getLast().complete(new Rejected<>(Reason.TOO_LARGE));
@@ -185,7 +194,7 @@ class StreamAgentTest {
     @Test
     void aCallerWaitsForRoomUntilItsTimeOrTheStreamEnds() throws InterruptedException {
         final CommandStream<byte[], Long> stream =
-            new CommandStream<>(agent, Function.identity(), () -> {}, Runnable::run, () -> true);
+            agent.forCallers(Function.identity(), () -> {}, Runnable::run, () -> true);
         underWay(4, FOREVER);
         assertEquals(new Rejected<Long>(Reason.OVERLOADED),
             stream.submitAsync(new byte[0], Duration.ofMillis(1)).getNow(null));

@@ -127,7 +127,7 @@ public final class BalsaClient implements AutoCloseable {
         Objects.requireNonNull(replies, "replies");
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final StreamAgent<R> stream = ClientRunner.await(runner.call(agent -> agent.openStream(replies, timeoutNs)));
-        return new CommandStream<>(stream, commands::encode, runner::wake, futures, () -> true);
+        return stream.forCallers(commands::encode, runner::wake, futures, () -> true);
     }
 
     /**

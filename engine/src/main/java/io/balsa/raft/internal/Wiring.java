@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftEvent;
+import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
@@ -249,7 +250,8 @@ public final class Wiring<R> {
             submissions = new Submissions(config, new LeaderRoute(core, links, credentials, outbox, forwarded),
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
                 callers.meters(), stages, leadership::get);
-            streams = new Streams(config, submissions, leadership::get);
+            streams = new Streams(config, submissions, leadership::get,
+                () -> looks.ask(() -> true, Reading.ANYWHERE, proposals));
             applier.answerTo(submissions);
             forwarded.tellRefusalsTo(submissions::refused);
         } else {

@@ -156,6 +156,22 @@ class FeedTest {
     }
 
     @Test
+    void eachEntryHasItsOwnTermSoThatAPositionWithinABatchIsChecked() {
+        start(this::ledger);
+        commit(1, 1);
+        final long before = group.agent(1).status().term();
+        group.elect(2);
+        AgentGroup.offer(group.agent(2), 1, 1);
+        group.runsFor(100);
+        final Feed.Batch<byte[]> batch = batch(3, Position.START, MUCH);
+        assertEquals(List.of(before, group.agent(2).status().term()),
+            batch.entries().stream().map(Feed.Entry::term).toList());
+        final Feed.Entry<byte[]> first = batch.entries().getFirst();
+        assertEquals(indexes(batch).subList(1, 2),
+            indexes(batch(1, new Position(batch.next().clusterId(), first.index(), first.term()), MUCH)));
+    }
+
+    @Test
     void commandsOfSessionsAreKnownFromEnableFeedOn() {
         start(this::withSessions);
         commit(1, 1);
@@ -205,8 +221,8 @@ class FeedTest {
         for (final Feed.Entry<byte[]> entry : ((Feed.Batch<byte[]>) mapped).entries()) {
             switch (entry) {
                 case Feed.Time<byte[]> time -> time.tell(copy);
-                case Feed.Command<byte[]>(long index, byte[] bytes) ->
-                    copy.apply(index, 0, new UnsafeBuffer(bytes), 0, bytes.length);
+                case Feed.Command<byte[]>(long index, long term, byte[] bytes) ->
+                    copy.apply(index, term, new UnsafeBuffer(bytes), 0, bytes.length);
             }
         }
         assertTrue(copy.rung() >= 4);

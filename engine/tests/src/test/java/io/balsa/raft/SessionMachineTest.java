@@ -103,6 +103,43 @@ class SessionMachineTest {
             bytes -> assertThrows(IOException.class, () -> restore(SNAPSHOT_WITH_FEED.substring(0, 2 * bytes))));
     }
 
+    private long openWithRoomFor(int replies) {
+        return (Long) apply(SessionEntry.open(7, index + 1, new SessionLimits(100, replies))).orElseThrow();
+    }
+
+    private SubmitOutcome<?> ordered(long session, long sequence) {
+        return apply(SessionEntry.ordered(7, 1, new CommandId(session, sequence, 1), new byte[0]));
+    }
+
+    @Test
+    void abandonedStreamsGiveWayToABusyOneAlsoAfterARestore() throws IOException {
+        final long small = openWithRoomFor(41);
+        command(small, 1);
+        final List<Long> abandoned = IntStream.range(0, 4).mapToObj(any -> openWithRoomFor(41)).toList();
+        abandoned.forEach(session -> IntStream.rangeClosed(1, 10).forEach(sequence -> ordered(session, sequence)));
+        final long busy = openWithRoomFor(41);
+        IntStream.rangeClosed(1, 20).forEach(sequence -> ordered(busy, sequence).orElseThrow());
+        final long digest = machine.stateHash();
+        final String snapshot = written(machine.freeze());
+        assertEquals("03", snapshot.substring(32, 34));
+        restore(snapshot);
+        assertEquals(digest, machine.stateHash());
+        command(small, 2).orElseThrow(); // a plain command overflows the table, while the busy stream has most
+        ordered(busy, 21).orElseThrow();
+        assertEquals(List.of(true, true, true, false),
+            abandoned.stream().map(session -> ordered(session, 10).equals(EXPIRED)).toList());
+    }
+
+    @Test
+    void amongStreamsASessionThatHoardsRepliesStillExpiresFirst() {
+        final long idle = openWithRoomFor(2_000);
+        IntStream.rangeClosed(1, 900).forEach(sequence -> ordered(idle, sequence));
+        final long hoarder = openWithRoomFor(2_000);
+        IntStream.rangeClosed(1, 1_101).forEach(sequence -> command(hoarder, sequence));
+        assertEquals(EXPIRED, command(hoarder, 1_102));
+        ordered(idle, 901).orElseThrow();
+    }
+
     @Test
     void theFeedOutlastsASnapshotWithoutSessions() throws IOException {
         apply(HEX.parseHex(FEED));
@@ -149,8 +186,8 @@ class SessionMachineTest {
     void aSnapshotThatIsCutOffOrNewerIsRefused() {
         IntStream.range(16, SNAPSHOT.length() / 2)
             .forEach(bytes -> assertThrows(IOException.class, () -> restore(SNAPSHOT.substring(0, 2 * bytes))));
-        assertEquals("its sessions are of version 3, this program reads 1 and 2",
-            assertThrows(IOException.class, () -> restore(SNAPSHOT.replace("0d0a01", "0d0a03"))).getMessage());
+        assertEquals("its sessions are of version 5, this program reads 1 to 4",
+            assertThrows(IOException.class, () -> restore(SNAPSHOT.replace("0d0a01", "0d0a05"))).getMessage());
     }
 
     @Test

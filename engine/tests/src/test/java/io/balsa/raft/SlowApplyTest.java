@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -73,6 +74,29 @@ class SlowApplyTest {
         group.allApplied(101, 1, 2, 3);
         group.endsWith(101);
         assertEquals(2, group.machine(leader).threads(), "the loop went to the other thread");
+    }
+
+    @Test
+    @DisplayName("the feed keeps its timeouts while a call has lost the loop, and shows that command once it is back")
+    void theFeedWaitsForTheCall() throws InterruptedException {
+        final int leader = group.leader();
+        group.machine(leader).dwellOn(0);
+        group.offer(leader, 0, 3);
+        group.machine(leader).awaitEntered();
+        final RaftNode<?> node = group.node(leader);
+        final CompletableFuture<Feed<byte[]>> waiting = node.feedAsync(Feed.Position.START, 1, Duration.ofHours(1));
+        // Only the loop ends this wait, so another thread has it by then.
+        final Feed.Batch<byte[]> during =
+            (Feed.Batch<byte[]>) node.feedAsync(Feed.Position.START, 1 << 20, HEARTBEAT).join();
+        assertEquals(List.of(List.of(), 0L), List.of(during.entries(), during.next().index()));
+        assertFalse(waiting.isDone());
+        group.machine(leader).release();
+        Feed.Batch<byte[]> batch = (Feed.Batch<byte[]>) waiting.join();
+        while (batch.entries().isEmpty()) { // one byte covers one entry, and the first ones are no commands
+            batch = (Feed.Batch<byte[]>) node.feedAsync(batch.next(), 1, Duration.ofHours(1)).join();
+        }
+        assertEquals(1, batch.entries().size());
+        assertTrue(group.machine(leader).size() >= 1, "the feed is never ahead of the machine");
     }
 
     @Test

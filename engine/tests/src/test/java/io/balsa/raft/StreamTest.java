@@ -171,6 +171,69 @@ class StreamTest {
         assertAllAnswered();
     }
 
+    private void assertAZeroTimeoutEndsNothing() {
+        submit(1, Duration.ZERO);
+        group.runsFor(20);
+        assertEquals(new Unknown<Long>(Cause.TIMEOUT), outcomes.getLast().getNow(null));
+        group.network.heal();
+        submit(1, LONG);
+        assertEquals(1, await(outcomes.getLast()).orElseThrow());
+    }
+
+    @Test
+    void aNewGroupThatHasYetToRiseEndsNoStream() {
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, machine(id), MemoryStorage::foundedToday);
+        }
+        group.network.cut(1, 2);
+        group.network.cut(2, 3);
+        group.runsUntil(() -> group.agent(3).leadership().hasLeader(), "a leader");
+        assertEquals(1, group.agent(3).leadership().level());
+        stream = group.agent(3).stream();
+        assertAZeroTimeoutEndsNothing();
+    }
+
+    @Test
+    void aMemberThatHasYetToLearnOfTheUpgradeEndsNoStream() {
+        start(storage -> storage.reopenedAtLevel(4));
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
+        start(storage -> storage.reopenedAtLevel(5));
+        group.network.cut(1, 3);
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
+        assertEquals(4, group.agent(3).leadership().level());
+        assertAZeroTimeoutEndsNothing();
+    }
+
+    @Test
+    void aGroupThatStaysAtLevelOneRefusesInTheEnd() {
+        start(storage -> storage.reopenedAtLevel(1));
+        submit(1, LONG);
+        assertEquals(new Rejected<Long>(Reason.NOT_UPGRADED), await(outcomes.getLast()));
+    }
+
+    @Test
+    void aRemovedMemberEndsItsStreams() {
+        startWithOneApplied();
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.remove(3))));
+        group.runsUntil(() -> group.agent(3).status().removed(), "node 3 knows of its removal");
+        final CommandStream<byte[], Long> later = group.agent(3).stream();
+        group.cycle();
+        for (final CommandStream<byte[], Long> ended : List.of(stream, later)) {
+            assertEquals(new Rejected<Long>(Reason.STOPPED), ended.submitAsync(new byte[1], LONG).getNow(null));
+            assertTrue(ended.failure().orElseThrow().contains("was removed"));
+        }
+    }
+
+    @Test
+    void aFullStreamHoldsBackNoPlainCommand() {
+        startWithOneApplied();
+        await(group.agent(3).submit(new byte[1], LONG)).orElseThrow();
+        lose(100, LONG); // the whole window, which stays under way until its silence is overdue
+        final CompletableFuture<SubmitOutcome<Long>> plain = group.agent(3).submit(new byte[1], LONG);
+        group.runsFor(50);
+        assertInstanceOf(SubmitOutcome.Applied.class, plain.getNow(null));
+    }
+
     @Test
     void aNodeThatClosesEndsItsStreams() {
         startWithOneApplied();

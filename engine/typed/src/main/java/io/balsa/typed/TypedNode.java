@@ -114,6 +114,11 @@ public final class TypedNode<C, R> implements AutoCloseable {
         return node.feed(position, maxBytes, timeout).map(commandCodec::decode);
     }
 
+    /** As {@link RaftNode#feedAsync}. The thread that completes the future decodes the commands. */
+    public CompletableFuture<Feed<C>> feedAsync(Feed.Position position, int maxBytes, Duration timeout) {
+        return node.feedAsync(position, maxBytes, timeout).thenApply(feed -> feed.map(commandCodec::decode));
+    }
+
     /** As {@link RaftNode#openSession}. */
     public SubmitOutcome<Long> openSession(Duration timeout) {
         return node.openSession(timeout);

@@ -118,6 +118,7 @@ class OrderTest {
             assertAnsweredInOrder();
             assertEquals(new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.STOPPED),
                 stream.submitAsync(new Step(0), PATIENCE).join());
+            assertTrue(stream.failure().orElseThrow().contains("node has stopped"));
             assertTrue(assertThrows(RaftException.class, () -> node.feed(Feed.Position.START, 1, PATIENCE))
                 .getMessage().contains("has stopped"));
         }
@@ -134,8 +135,9 @@ class OrderTest {
             final LookOutcome.Seen<Long> seen =
                 (LookOutcome.Seen<Long>) node.raft().look(counter::snapshot, Reading.STALE, PATIENCE);
             node.submit(new Step(seen.value()), PATIENCE).orElseThrow();
-            assertEquals(List.of(new Feed.Command<>(seen.index() + 1, new Step(1))),
-                ((Feed.Batch<Step>) node.feed(Feed.Position.after(seen.index()), 1 << 20, PATIENCE)).entries());
+            assertEquals(List.of(new Feed.Command<>(seen.index() + 1, before.term(), new Step(1))),
+                ((Feed.Batch<Step>) node.feedAsync(Feed.Position.after(seen.index()), 1 << 20, PATIENCE).join())
+                    .entries());
         }
     }
 }

@@ -68,7 +68,7 @@ final class FeedMessages {
                 case Feed.Time<byte[]> time -> ByteBuffer.allocate(TIME_BYTES).order(LITTLE_ENDIAN)
                     .putLong(time.millis()).putLong(time.elapsedMs()).putLong(time.latestMs()).array();
             };
-            entries.next().index(entry.index()).time((short) (entry instanceof Feed.Time ? 1 : 0))
+            entries.next().index(entry.index()).term(entry.term()).time((short) (entry instanceof Feed.Time ? 1 : 0))
                 .putContent(content, 0, content.length);
         }
         return bytes;
@@ -83,15 +83,17 @@ final class FeedMessages {
         while (entries.size() < count) {
             final int entry = in.entry();
             final long index = in.buffer().getLong(entry, LITTLE_ENDIAN);
+            final long term =
+                in.buffer().getLong(entry + FeedBatchDecoder.EntriesDecoder.termEncodingOffset(), LITTLE_ENDIAN);
             final boolean isTime = bytes[entry + FeedBatchDecoder.EntriesDecoder.timeEncodingOffset()] != 0;
-            entries.add(isTime ? time(index, in.data()) : new Feed.Command<>(index, in.data()));
+            entries.add(isTime ? time(index, term, in.data()) : new Feed.Command<>(index, term, in.data()));
         }
         return new Feed.Batch<>(entries, position(fields.clusterId(), fields.index(), fields.term()));
     }
 
-    private static Feed.Time<byte[]> time(long index, byte[] content) {
+    private static Feed.Time<byte[]> time(long index, long term, byte[] content) {
         MessageReader.require(content.length == TIME_BYTES, "length of a time");
         final ByteBuffer in = ByteBuffer.wrap(content).order(LITTLE_ENDIAN);
-        return new Feed.Time<>(index, in.getLong(), in.getLong(), in.getLong());
+        return new Feed.Time<>(index, term, in.getLong(), in.getLong(), in.getLong());
     }
 }

@@ -318,7 +318,7 @@ class ClientAgentTest {
     @Test
     void theFeedIsGoneOnlyWhereNoMemberHasIt() {
         final Feed.Batch<byte[]> batch =
-            new Feed.Batch<>(List.of(new Feed.Time<>(3, 1, 2, 4)), new Feed.Position(CLUSTER, 3, 1));
+            new Feed.Batch<>(List.of(new Feed.Time<>(3, 7, 1, 2, 4)), new Feed.Position(CLUSTER, 3, 1));
         a.feeds = position -> completedFuture(new Feed.Gone<>("compacted"));
         b.feeds = a.feeds;
         c.feeds = position -> completedFuture(batch);

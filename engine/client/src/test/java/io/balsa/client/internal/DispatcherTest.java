@@ -140,7 +140,8 @@ class DispatcherTest {
         fuzz("replies", StreamMessages::readReplies, StreamMessages.replies(
             new StreamMessages.Replies(List.of(new Reply(3, Reply.Kind.VALUE, new byte[5]), Reply.LOST), true)));
         fuzz("batches", FeedMessages::readBatch, FeedMessages.batch(new Feed.Batch<>(
-            List.of(new Feed.Command<>(1, new byte[3]), new Feed.Time<>(2, 3, 4, 5)), new Feed.Position(5, 2, 1))));
+            List.of(new Feed.Command<>(1, 1, new byte[3]), new Feed.Time<>(2, 1, 3, 4, 5)),
+            new Feed.Position(5, 2, 1))));
     }
 
     private static void fuzz(String name, Function<byte[], ?> parser, byte[] sample) {

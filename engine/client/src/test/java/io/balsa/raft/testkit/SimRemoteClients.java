@@ -195,7 +195,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 isOpening = true;
                 whenAnswered(agent.openStream(replies, patienceNs), () -> isOpening = false, opened -> {
                     answeredIndex = seenIndex();
-                    commands = new CommandStream<>(opened, Function.identity(), this::run, Runnable::run, () -> false);
+                    commands = opened.forCallers(Function.identity(), this::run, Runnable::run, () -> false);
                     stream = streams.follow(commands);
                     world.schedule().after(1, () -> submit(count, patienceNs));
                 });

@@ -146,9 +146,9 @@ public final class Feeds {
             return false;
         }
         if (kind == RaftLog.COMMAND) {
-            request.entries.add(command(index, buffer, offset, length));
+            request.entries.add(command(index, term, buffer, offset, length));
         } else if (kind == RaftLog.TIME) {
-            request.entries.add(TimeEntry.read(index, buffer, offset, length));
+            request.entries.add(TimeEntry.read(index, term, buffer, offset, length));
         } else if (kind == RaftLog.SESSION && sessionEntry.wrap(buffer, offset, length).isWellFormed()
             && sessionEntry.isCommand()) {
             if (sessions == null || index <= sessions.feedKnownFrom()) {
@@ -157,7 +157,7 @@ public final class Feeds {
                 return false;
             }
             if (!sessions.hasSkipped(index)) {
-                request.entries.add(command(index, buffer, offset + SessionEntry.COMMAND_HEADER,
+                request.entries.add(command(index, term, buffer, offset + SessionEntry.COMMAND_HEADER,
                     length - SessionEntry.COMMAND_HEADER));
             }
         }
@@ -168,10 +168,10 @@ public final class Feeds {
         return true;
     }
 
-    private static Feed.Entry<byte[]> command(long index, DirectBuffer buffer, int offset, int length) {
+    private static Feed.Entry<byte[]> command(long index, long term, DirectBuffer buffer, int offset, int length) {
         final byte[] command = new byte[length];
         buffer.getBytes(offset, command);
-        return new Feed.Command<>(index, command);
+        return new Feed.Command<>(index, term, command);
     }
 
     /** Returns when the next request's time is over. */

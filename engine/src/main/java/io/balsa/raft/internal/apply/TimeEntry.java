@@ -52,10 +52,10 @@ final class TimeEntry {
     }
 
     /** Returns the entry as the feed shows it. */
-    static Feed.Time<byte[]> read(long index, DirectBuffer entry, int offset, int length) {
+    static Feed.Time<byte[]> read(long index, long term, DirectBuffer entry, int offset, int length) {
         final long first = entry.getLong(offset, LITTLE_ENDIAN);
-        return length == FieldRanges.ABSOLUTE_TIME_BYTES ? new Feed.Time<>(index, first, -1, Long.MAX_VALUE)
-            : new Feed.Time<>(index, entry.getLong(offset + Long.BYTES, LITTLE_ENDIAN), first,
+        return length == FieldRanges.ABSOLUTE_TIME_BYTES ? new Feed.Time<>(index, term, first, -1, Long.MAX_VALUE)
+            : new Feed.Time<>(index, term, entry.getLong(offset + Long.BYTES, LITTLE_ENDIAN), first,
                 entry.getLong(offset + 2 * Long.BYTES, LITTLE_ENDIAN));
     }
 }

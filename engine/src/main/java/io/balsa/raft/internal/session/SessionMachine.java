@@ -90,6 +90,9 @@ public class SessionMachine<R> implements StateMachine<R> {
             return answer.set(entry.origin(), entry.ticket(), new SubmitOutcome.Applied<>(index, entry.opens()
                 ? table.open(index, entry.origin(), entry.ticket(), entry.limits()) : table.enableFeed(index)));
         }
+        if (entry.isOrdered()) {
+            table.noteStream();
+        }
         final SubmitOutcome<R> outcome = applyOnce(index, term, entry);
         table.noteForFeed(index, outcome instanceof SubmitOutcome.Applied<R> applied && applied.index() == index);
         return answer.set(entry.origin(), entry.ticket(), outcome);

@@ -27,7 +27,8 @@ import io.balsa.raft.spi.StateMachine;
  *  reply     | sequence 8 | index 8 | length 4, -1 for null, -2 for lost | bytes |
  * </pre>
  *
- * Once the feed is enabled the version is 2, and the {@link SkippedCommands} follow the sessions.
+ * Once the feed is enabled the version is 1 higher, and the {@link SkippedCommands} follow the sessions. From the first
+ * ordered command on it is 2 higher, and sessions expire by the rule of {@link #nextToExpire} for streams.
  * The digest leaves out the bytes of replies: a newer version of a program may encode more in them.
  *
  * <p>A freeze copies one array of references. A session that a freeze has seen stays as it is: its next use copies it.
@@ -37,7 +38,13 @@ final class SessionTable {
     static final byte[] LOST = new byte[0];
 
     private static final int VERSION = 1;
-    private static final int VERSION_WITH_FEED = 2;
+    private static final int WITH_FEED = 1;
+    private static final int WITH_STREAMS = 2;
+    private static final int NEWEST_VERSION = VERSION + WITH_FEED + WITH_STREAMS;
+    /** No stream keeps more replies. This and {@link #SHARES} decide what entries mean, so they never change. */
+    private static final int REPLIES_OF_A_STREAM = 1024;
+    /** A member's own session keeps at most one in so many of the replies that the limits allow. */
+    private static final int SHARES = 16;
     private static final int NULL = -1;
     private static final int LOST_LENGTH = -2;
 
@@ -54,6 +61,7 @@ final class SessionTable {
     private long sum;
     /** Null until the feed is enabled. */
     private SkippedCommands skipped;
+    private boolean hasStreams;
 
     /** One client's session, opened by the request that {@code opener} names. Only the table changes it. */
     static final class Session {
@@ -103,7 +111,12 @@ final class SessionTable {
     }
 
     boolean isEmpty() {
-        return sessions.isEmpty() && skipped == null;
+        return sessions.isEmpty() && skipped == null && !hasStreams;
+    }
+
+    /** Notes an ordered command, which only a group of level 5 writes. */
+    void noteStream() {
+        hasStreams = true;
     }
 
     /** Begins the record of skipped commands, unless there is one. Returns the index behind which it knows them. */
@@ -196,9 +209,23 @@ final class SessionTable {
             remove(sessions.firstEntry().getValue());
         }
         while (replyCount > limits.replies()) {
-            remove(Collections.max(sessions.values(),
-                Comparator.<Session>comparingInt(one -> one.replies.size()).thenComparingLong(one -> -one.usedIndex)));
+            remove(nextToExpire());
         }
+    }
+
+    /**
+     * Chooses the session that makes room for replies: the one with most. Among streams that would be the busiest,
+     * while abandoned ones keep their last windows for ever. So there, unless the largest hoards replies, it is the
+     * least recently used of those with at least half the average.
+     */
+    private Session nextToExpire() {
+        final Session largest = Collections.max(sessions.values(),
+            Comparator.<Session>comparingInt(one -> one.replies.size()).thenComparingLong(one -> -one.usedIndex));
+        if (!hasStreams || largest.replies.size() > Math.max(REPLIES_OF_A_STREAM, limits.replies() / SHARES)) {
+            return largest;
+        }
+        return sessions.values().stream().filter(one -> 2L * one.replies.size() * sessions.size() >= replyCount)
+            .findFirst().orElseThrow();
     }
 
     private void remove(Session session) {
@@ -225,7 +252,8 @@ final class SessionTable {
 
     long digest() {
         final long ofSessions = StateHash.of(sum, StateHash.of(limits.sessions(), limits.replies()));
-        return skipped == null ? ofSessions : StateHash.of(ofSessions, skipped.digest());
+        final long withFeed = skipped == null ? ofSessions : StateHash.of(ofSessions, skipped.digest());
+        return hasStreams ? StateHash.of(withFeed, WITH_STREAMS) : withFeed;
     }
 
     /** Returns the table as it is now. The view sorts the sessions by their last use, on the thread that writes it. */
@@ -233,10 +261,11 @@ final class SessionTable {
         final SessionLimits frozenLimits = limits;
         final List<Session> frozen = new ArrayList<>(packed);
         final SkippedCommands frozenSkipped = skipped == null ? null : skipped.copy();
+        final int version = VERSION + (skipped == null ? 0 : WITH_FEED) + (hasStreams ? WITH_STREAMS : 0);
         freezes++;
         return stream -> {
             final DataOutputStream out = new DataOutputStream(stream);
-            out.writeByte(frozenSkipped == null ? VERSION : VERSION_WITH_FEED);
+            out.writeByte(version);
             out.writeInt(frozenLimits.sessions());
             out.writeInt(frozenLimits.replies());
             out.writeInt(frozen.size());
@@ -270,9 +299,9 @@ final class SessionTable {
 
     static SessionTable read(DataInputStream in) throws IOException {
         final int version = in.readUnsignedByte();
-        if (version != VERSION && version != VERSION_WITH_FEED) {
-            throw new IOException("its sessions are of version " + version + ", this program reads " + VERSION + " and "
-                + VERSION_WITH_FEED);
+        if (version < VERSION || version > NEWEST_VERSION) {
+            throw new IOException("its sessions are of version " + version + ", this program reads " + VERSION + " to "
+                + NEWEST_VERSION);
         }
         final SessionTable table = new SessionTable();
         table.limits = new SessionLimits(in.readInt(), in.readInt());
@@ -283,7 +312,8 @@ final class SessionTable {
                 table.keep(session, new Reply(in.readLong(), in.readLong(), readBytes(in)));
             }
         }
-        table.skipped = version == VERSION_WITH_FEED ? SkippedCommands.read(in) : null;
+        table.skipped = ((version - VERSION) & WITH_FEED) != 0 ? SkippedCommands.read(in) : null;
+        table.hasStreams = ((version - VERSION) & WITH_STREAMS) != 0;
         return table;
     }
 

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
@@ -20,15 +21,26 @@ public final class Streams {
     /** {@link Submissions} repeats an attempt over losses and new leaders, until its stream cancels it. */
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
     private static final String STOPPED = "the stream's node has stopped: read the state, and open a stream elsewhere";
+    private static final String REMOVED =
+        "the stream's member was removed from its group: read the state, and open a stream at another member";
+    /** A group at level 1 may be new and about to rise, which no read can tell. It gets so many election timeouts. */
+    private static final int TIMEOUTS_TO_RISE = 10;
 
     private final Submissions submissions;
     private final Supplier<Leadership> leadership;
+    private final Supplier<CompletableFuture<LookOutcome<Boolean>>> read;
+    private final long riseNs;
     private final int maxCommandBytes;
     private final Mailbox<StreamAgent<?>> opened = new Mailbox<>(stream -> stream.stop(STOPPED));
     private final List<StreamAgent<?>> running = new ArrayList<>();
     private volatile boolean refusing;
+    private long cycleNs;
 
-    public Streams(RaftConfig config, Submissions submissions, Supplier<Leadership> leadership) {
+    /** @param read completes on the loop, as seen once this member has applied all that was committed before */
+    public Streams(RaftConfig config, Submissions submissions, Supplier<Leadership> leadership,
+                   Supplier<CompletableFuture<LookOutcome<Boolean>>> read) {
+        this.read = read;
+        riseNs = TIMEOUTS_TO_RISE * config.electionTimeout().toNanos();
         this.submissions = submissions;
         this.leadership = leadership;
         maxCommandBytes = config.maxCommandBytes() - SessionEntry.COMMAND_HEADER;
@@ -44,12 +56,15 @@ public final class Streams {
 
     /** Runs each stream once; before {@link Submissions#doWork}. Returns how much was done. */
     public int doWork(long nowNs) {
+        cycleNs = nowNs;
         opened.drainTo(running);
         int work = 0;
         for (int place = running.size() - 1; place >= 0; place--) {
             final StreamAgent<?> stream = running.get(place);
-            if (refusing) {
-                stream.close();
+            if (submissions.isOut()) {
+                stream.stop(REMOVED);
+            } else if (refusing) {
+                stream.close(STOPPED);
             }
             work += stream.doWork(nowNs);
             if (stream.hasEnded()) {
@@ -83,14 +98,25 @@ public final class Streams {
     }
 
     private final class OwnRoute<R> implements StreamAgent.Route<R> {
+        private boolean hasRead;
+        /** When a group that has had a leader at level 1 all the time counts as staying there. */
+        private long risenNs = Long.MAX_VALUE;
+
         @Override
         public CompletableFuture<SubmitOutcome<Long>> openSession() {
             final Leadership known = leadership.get();
-            if (known.level() < Levels.ORDERED_COMMANDS) {
-                return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(
-                    known.hasLeader() ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER));
+            if (known.level() >= Levels.ORDERED_COMMANDS) {
+                return submissions.attempt(Submission.ofSession(FOREVER));
             }
-            return submissions.attempt(Submission.ofSession(FOREVER));
+            if (known.level() > Levels.FIRST && !hasRead) { // a member that catches up knows too low a level
+                return read.get().handle((outcome, thrown) -> {
+                    hasRead = outcome instanceof LookOutcome.Seen;
+                    return new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER); // the stream asks again
+                });
+            }
+            risenNs = known.hasLeader() ? Math.min(risenNs, cycleNs + riseNs) : Long.MAX_VALUE;
+            return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(
+                hasRead || cycleNs >= risenNs ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER));
         }
 
         @Override

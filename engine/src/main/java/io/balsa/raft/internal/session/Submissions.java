@@ -46,6 +46,8 @@ public final class Submissions {
     private final LinkedHashMap<Long, Submission<?>> pending = new LinkedHashMap<>();
     /** Those of them that are to be sent, or sent again. */
     private final Queue<Submission<?>> unsent = new ArrayDeque<>();
+    /** The tickets of the own session's commands from the first pending one on: the group may keep their replies. */
+    private final Queue<Long> ownTickets = new ArrayDeque<>();
     private long lastTicket;
     private long ownSession = NO_SESSION;
     /** The request for the member's own session while it is under way, else null. */
@@ -91,6 +93,11 @@ public final class Submissions {
     /** How many replies one session of this member may make the group keep. Any thread. */
     int shareOfReplies() {
         return limits.replies() / SHARES;
+    }
+
+    /** Whether this member is out of its group for good. */
+    boolean isOut() {
+        return route.isOut();
     }
 
     /** Rejects new submissions from now on. Those that were taken go on. Any thread. */
@@ -165,8 +172,10 @@ public final class Submissions {
             opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
             begin(opening);
         }
-        while (!held.isEmpty() && ownSession != NO_SESSION
-            && (pending.isEmpty() || lastTicket + 1 - pending.firstEntry().getKey() < shareOfReplies())) {
+        while (!ownTickets.isEmpty() && !pending.containsKey(ownTickets.peek())) {
+            ownTickets.remove();
+        }
+        while (!held.isEmpty() && ownSession != NO_SESSION && ownTickets.size() < Math.max(1, shareOfReplies())) {
             begin(held.remove());
         }
     }
@@ -181,8 +190,11 @@ public final class Submissions {
         } else if (submission.operation == SessionEntry.FEED) {
             submission.entry = SessionEntry.feed(origin, ticket);
         } else {
+            if (submission.usesOwnSession()) {
+                ownTickets.add(ticket);
+            }
             final CommandId id = submission.usesOwnSession()
-                ? new CommandId(ownSession, ticket, pending.firstEntry().getKey()) : submission.id;
+                ? new CommandId(ownSession, ticket, ownTickets.element()) : submission.id;
             // The entry under an earlier name may still wait to be appended here, so it keeps its bytes.
             final byte[] bytes = submission.entry == null ? submission.command : submission.command.clone();
             submission.entry = SessionEntry.name(bytes, submission.operation, origin, ticket, id);

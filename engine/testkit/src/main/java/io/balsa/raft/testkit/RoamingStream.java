@@ -36,7 +36,7 @@ final class RoamingStream<R> implements StreamAgent.Route<R> {
     }
 
     CommandStream<byte[], R> forCallers() {
-        return new CommandStream<>(agent, Function.identity(), () -> wakeAt(0), Runnable::run, () -> false);
+        return agent.forCallers(Function.identity(), () -> wakeAt(0), Runnable::run, () -> false);
     }
 
     private void wakeAt(long dueNs) {

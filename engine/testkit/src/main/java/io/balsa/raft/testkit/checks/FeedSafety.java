@@ -50,8 +50,8 @@ public final class FeedSafety {
 
     private boolean isAsApplied(Feed.Entry<byte[]> entry) {
         final LogEntry logged = committed.get(entry.index());
-        return switch (entry) {
-            case Feed.Command<byte[]>(long index, byte[] bytes) -> logged.kind() != RaftLog.TIME
+        return entry.term() == logged.term() && switch (entry) {
+            case Feed.Command<byte[]>(long index, long term, byte[] bytes) -> logged.kind() != RaftLog.TIME
                 && applied.wasAppliedAt(index, Mix.bytes(new UnsafeBuffer(bytes), 0, bytes.length));
             case Feed.Time<byte[]> time -> logged.kind() == RaftLog.TIME && Arrays.equals(logged.command(), of(time));
         };
