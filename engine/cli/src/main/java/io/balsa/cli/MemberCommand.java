@@ -78,7 +78,8 @@ public final class MemberCommand implements Runnable {
     }
 
     @Command(name = "add", modelTransformer = GroupOptions.ForChanges.class,
-        description = "Makes a server a member that votes, once it holds the log. 'node --join' does this by itself.")
+        description = "Makes a server a member that votes, once it holds the log. The store's 'node --join' does this "
+            + "by itself.")
     static final class Add extends Printing {
         @Option(names = "--learner", description = "it is sent the log and does not vote: a standby")
         private boolean learner;
@@ -96,8 +97,8 @@ public final class MemberCommand implements Runnable {
     }
 
     @Command(name = "replace", modelTransformer = GroupOptions.ForChanges.class,
-        description = "Puts a server in the place of a member, which may be dead. 'node --join --replace' does this by "
-            + "itself.")
+        description = "Puts a server in the place of a member, which may be dead. The store's 'node --join --replace' "
+            + "does this by itself.")
     static final class Replace extends Printing {
         @Parameters(index = "0", paramLabel = "OLD_ID")
         private int leaving;
