@@ -83,7 +83,8 @@ public final class RaftCore {
         ownDisk = new OwnDisk(log, peers, electorate, settings.diskStallNs(), settings.electionTimeoutNs(), nowNs);
         leadership =
             new Leadership(state, log, rows, peers, electorate, group, commitment, ownDisk, effects, settings);
-        roles = new Roles(state, effects, election, franchise, group, follower, leadership, promise, settings.preVote());
+        roles =
+            new Roles(state, effects, election, franchise, group, follower, leadership, promise, settings.preVote());
         voting = new Voting(state, log, effects, election, franchise, roles, promise, settings.preVote());
         readiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
         invariants = new Invariants(state, log, peers);
@@ -93,7 +94,7 @@ public final class RaftCore {
 
     // ---- time, disk, clients ---------------------------------------------------------------------------------------
 
-    /** The beginning of a cycle, before its inputs. A group with a lease needs this call, or its promises never end. */
+    /** The beginning of a cycle, before its inputs. Without this call, the promises of a lease never end. */
     public void onCycle(long nowNs) {
         promise.onCycle(nowNs);
         election.onCycle(nowNs);

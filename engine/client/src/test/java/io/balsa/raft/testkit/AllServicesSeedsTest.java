@@ -81,6 +81,16 @@ class AllServicesSeedsTest {
         simulationOf(1_823).run(1_823);
     }
 
+    @Test
+    void aFavouriteThatHasLostItsVoteIsPassedOver() {
+        simulationOf(103_589).run(103_589);
+    }
+
+    @Test
+    void streamsMayPushAMembersSessionOutOfATightTable() {
+        simulationOf(103_724).run(103_724);
+    }
+
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */
     @Test
     @Tag("soak")

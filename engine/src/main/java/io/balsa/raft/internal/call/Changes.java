@@ -196,6 +196,7 @@ public final class Changes {
     }
 
     /** Returns whether it is answered. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes the turn
     private boolean takeTurn(Asked one, long nowNs) {
         final boolean hadBegun = one.begun;
         if (!hadBegun && one.turn != ANY_TURN && one.turn != turn) {

@@ -162,7 +162,8 @@ final class SimLeases<R> {
         while (world.schedule().now() - restsSinceNs < REST_TIMEOUTS * timeoutNs) {
             if (world.schedule().now() - startNs > MOST_TIMEOUTS * timeoutNs) {
                 throw new Violation("Priorities: after " + MOST_TIMEOUTS + " healthy election timeouts the best voter"
-                    + " has not kept the lead; term " + newestTerm + " is led by " + leader().map(SimNode::id));
+                    + " has not kept the lead; term " + newestTerm + " is led by "
+                    + leader().flatMap(SimNode::process).map(process -> process.agent().status()));
             }
             world.runUntil(world.schedule().now() + timeoutNs);
             if (term != newestTerm || members.get().isEmpty() || leader().filter(this::isBest).isEmpty()) {
@@ -173,9 +174,11 @@ final class SimLeases<R> {
         world.count(Milestone.HAND_OVER_BY_PRIORITY, newestTerm - termBefore); // nothing else ends a healthy term
     }
 
+    /** A voter that was wiped and started as a new member never votes again, and so cannot lead. */
     private boolean isBest(SimNode<R> leader) {
         final Membership members = leader.process().orElseThrow().status().members().membership();
         final int own = members.find(leader.id()).map(Member::priority).orElse(-1);
-        return members.members().stream().noneMatch(member -> member.votes() && member.priority() > own);
+        return members.members().stream().noneMatch(
+            member -> member.votes() && member.priority() > own && world.nodes().get(member.id()).disk().isVoter());
     }
 }

@@ -29,8 +29,6 @@ final class SimSessions<R> implements SimWorkload<R> {
     private static final int CLIENTS = 3;
     /** The longest that a client waits, in election timeouts. */
     private static final int PATIENCE = 12;
-    private static final List<SubmitOutcome<?>> OVERLOADED =
-        List.of(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED));
 
     private final SimWorld<R> world;
     private final Plan plan;
@@ -98,7 +96,7 @@ final class SimSessions<R> implements SimWorkload<R> {
             if (node.process().filter(process -> process.status().members().membership().level() > 1).isPresent()) {
                 final long endNs = world.schedule().now() + (sharesRoom ? 10 : 2) * patienceNs;
                 List<SubmitOutcome<R>> outcome = submitAndWait(node, patienceNs, endNs);
-                while (sharesRoom && outcome.equals(OVERLOADED) && world.schedule().now() < endNs) {
+                while (sharesRoom && outcome.stream().anyMatch(this::isCrowdedOut) && world.schedule().now() < endNs) {
                     world.runUntil(world.schedule().now() + plan.timeoutNs());
                     outcome = submitAndWait(node, patienceNs, endNs);
                 }
@@ -107,6 +105,12 @@ final class SimSessions<R> implements SimWorkload<R> {
                 }
             }
         }
+    }
+
+    /** Whether other clients have taken the member's room, or its session's place in the table. */
+    private boolean isCrowdedOut(SubmitOutcome<R> outcome) {
+        return outcome.equals(new SubmitOutcome.Rejected<R>(SubmitOutcome.Reason.OVERLOADED))
+            || isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED); // check() allows it only under tight limits
     }
 
     private List<SubmitOutcome<R>> submitAndWait(SimNode<R> node, long patienceNs, long endNs) {
