@@ -156,6 +156,7 @@ public final class Wiring<R> {
         final Startup.RecoveredLog recovered = Startup.recoveredLog(log, origin, onDisk.isPresent());
         configurations = Startup.configurations(config, storage, mark, recovered.leadsToSnapshot());
         onDisk.ifPresent(state -> state.begin(mark));
+        storage.noteStateOnDisk(onDisk.isPresent());
         if (!recovered.leadsToSnapshot()) {
             origin.ifPresent(entry -> log.reset(entry.index(), entry.term()));
         }

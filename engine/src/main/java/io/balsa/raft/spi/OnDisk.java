@@ -12,20 +12,24 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p><b>After a crash the state must be exactly that of the mark which {@link #open} returns, and that mark must be no
  * older than that of the last {@link Force} that has returned.</b> The state includes what
- * {@link StateMachine#stateHash} and {@link Timed#now} return.
+ * {@link StateMachine#stateHash}, {@link Timed#now}, {@link Timed#date} and {@link Timed#wakeAt} return.
  *
  * <p>The machine must offer {@link StateMachine#freeze}, which is called with all changes committed, and
  * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark.
  *
  * <p>These methods are called as those of the state machine are, one at a time. Whatever they throw stops the node.
- * Close the database after the node, and drop the open transaction then.
+ * Close the database after the node, and drop the open transaction then. Closing a node waits only for a limited time,
+ * so on a stalled disk a call, a force or a view may outlast it: let the database's close wait for those, and refuse
+ * later ones.
  */
 @NullMarked
 public interface OnDisk {
     /**
-     * Loads the committed state and returns its mark. Called before the first command, perhaps several times.
+     * Drops the open transaction, loads the committed state and returns its mark. Called before a node's first command,
+     * perhaps several times, and again if another node is started on this machine.
      *
-     * @return what the last surviving {@link #checkpoint} was given; empty if there is none since {@link #clear}
+     * @return what the last surviving {@link #checkpoint} was given; empty if there is none since {@link #clear}.
+     *         A state without a mark is cleared, so throw if the mark cannot be read
      */
     Optional<byte[]> open() throws IOException;
 
@@ -48,8 +52,8 @@ public interface OnDisk {
     interface Force {
         /**
          * Returns once the mark and all of its state are durable, also what earlier checkpoints or an earlier process
-         * wrote. It runs on another thread, beside later commands and checkpoints. One force runs at a time, and that
-         * of a later checkpoint may take its place.
+         * wrote. It may run on another thread, beside later commands and checkpoints. One force runs at a time, and
+         * that of a later checkpoint may take its place.
          */
         void run() throws IOException;
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * Says whose state an {@link OnDisk} machine holds, and up to which entry. The machine stores it as opaque bytes:
  *
  * <pre>
- * | version 4 | cluster 8 | node 4 | store 8 | index 8 | term 8 | state hash 8 | time 8 |
+ * | version 4 | cluster 8 | node 4 | store 8 | index 8 | term 8 | state hash 8 | time 8 | date 8 |
  * | index of the members 8 | their length 4 | members | sessions | CRC32C of all before 4 |      big-endian
  * </pre>
  *
@@ -22,14 +22,15 @@ import org.jspecify.annotations.NullMarked;
  * @param term      that entry's term
  * @param stateHash as in a {@linkplain SnapshotStore.Snapshot snapshot}
  * @param time      {@link Timed#now} of the state; 0 for a machine that is told no time
+ * @param date      {@link Timed#date}, likewise
  * @param members   as of that entry; empty while the group goes by its founders
  * @param sessions  the table of sessions, in a form of the engine's own; no bytes if there is none
  */
 @NullMarked
 public record StateMark(long clusterId, int nodeId, long storeId, long index, long term, long stateHash, long time,
-                        Optional<Membership.Entry> members, DirectBuffer sessions) {
+                        long date, Optional<Membership.Entry> members, DirectBuffer sessions) {
     private static final int VERSION = 1;
-    private static final int FIXED_BYTES = 7 * Long.BYTES + 4 * Integer.BYTES;
+    private static final int FIXED_BYTES = 8 * Long.BYTES + 4 * Integer.BYTES;
 
     /**
      * Opens a machine's state and returns its mark.
@@ -57,7 +58,8 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
         final int end = bytes.length - Integer.BYTES;
         if (bytes.length < FIXED_BYTES || in.getInt(end) != checksum(bytes, end)) {
             throw new LogCorruptException("the mark of the state on disk is damaged (" + bytes.length + " bytes): let"
-                + " open return exactly what checkpoint was given, and start this node with BalsaNode.rebuild(true)");
+                + " open return exactly what checkpoint was given; if it does, delete the state, and start this node"
+                + " with BalsaNode.rebuild(true)");
         }
         final int version = in.getInt();
         if (version != VERSION) {
@@ -65,7 +67,7 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
                 + " version " + VERSION + "; run the program that wrote it");
         }
         return new StateMark(in.getLong(), in.getInt(), in.getLong(), in.getLong(), in.getLong(), in.getLong(),
-            in.getLong(), members(in), new UnsafeBuffer(bytes, in.position(), end - in.position()));
+            in.getLong(), in.getLong(), members(in), new UnsafeBuffer(bytes, in.position(), end - in.position()));
     }
 
     private static Optional<Membership.Entry> members(ByteBuffer in) {
@@ -81,7 +83,7 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
         final byte[] membership = members.map(entry -> entry.membership().encode()).orElse(new byte[0]);
         final byte[] bytes = new byte[FIXED_BYTES + membership.length + sessions.capacity()];
         final ByteBuffer out = ByteBuffer.wrap(bytes).putInt(VERSION).putLong(clusterId).putInt(nodeId)
-            .putLong(storeId).putLong(index).putLong(term).putLong(stateHash).putLong(time)
+            .putLong(storeId).putLong(index).putLong(term).putLong(stateHash).putLong(time).putLong(date)
             .putLong(members.map(Membership.Entry::index).orElse(0L)).putInt(membership.length).put(membership);
         sessions.getBytes(0, bytes, out.position(), sessions.capacity());
         final int end = bytes.length - Integer.BYTES;

@@ -141,6 +141,15 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
+     * Says at each start whether the node's state is {@link OnDisk}. Such a log is sound without a snapshot for its
+     * front, and snapshots should leave room for the database. It may wait for the disk.
+     *
+     * @throws StorageException when that could not be kept
+     */
+    default void noteStateOnDisk(boolean isOnDisk) {
+    }
+
+    /**
      * Refuses a set of members that is not the one that the directory was made for; a directory that knows of none
      * remembers this one. The engine calls this at each start before it takes part, unless log or snapshot say who the
      * members are: one that counted majorities of another set could lead alone, and what it acknowledged would be lost.

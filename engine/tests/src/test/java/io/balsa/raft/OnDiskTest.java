@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -259,7 +260,7 @@ class OnDiskTest {
         assertRefusal("is not the one after entry " + mark.index() + " (its digest is c, not b)",
             MemoryStorage::reopened);
         database(1).committed = new Commit(Optional.of(new StateMark(mark.clusterId(), 1, mark.storeId(), mark.index(),
-            99, mark.stateHash(), 0, mark.members(), mark.sessions()).encode()), 10);
+            99, mark.stateHash(), 0, 0, mark.members(), mark.sessions()).encode()), 10);
         assertRefusal("the directory is an older copy", MemoryStorage::reopened);
         database(1).committed = own;
         assertRefusal("beside another directory of node 1", old -> old.wipedAs(Storage.Standing.VOTER));
@@ -276,7 +277,27 @@ class OnDiskTest {
         assertTrue(said.contains("its time is 5, not 0"), said);
     }
 
-    private static final class WrongTime extends DiskCounter implements Timed {
+    @Test
+    void aDateThatWasNotCommittedWithTheDataIsRefused() {
+        start(1);
+        commits(10);
+        kills(1);
+        final WrongTime wrongDate = new WrongTime(database(1)) {
+            @Override
+            public long now() {
+                return 0;
+            }
+
+            @Override
+            public long date() {
+                return 6;
+            }
+        };
+        final String said = assertThrows(LogCorruptException.class, () -> group.restarts(1, wrongDate)).getMessage();
+        assertTrue(said.contains("its date is 6, not 0"), said);
+    }
+
+    private static class WrongTime extends DiskCounter implements Timed {
         WrongTime(Database database) {
             super(database);
         }
@@ -335,6 +356,65 @@ class OnDiskTest {
         write.run();
         group.runsUntil(() -> counter(3).count == 105, "node 3 has caught up");
         assertEquals(1, status(1).snapshots().taken());
+    }
+
+    @Test
+    void theLogMovesUpBehindAFollowerThatIsStillCatchingUp() {
+        group = new AgentGroup(3, 8192, 256, 64 << 10, id -> new DiskCounter(database(id)) {
+            @Override
+            public Optional<View> freeze() { // a long file earns the follower a long hold
+                return super.freeze().map(view -> out -> {
+                    view.writeTo(out);
+                    out.write(new byte[300_000]);
+                });
+            }
+
+            @Override
+            public void restore(InputStream state) throws IOException {
+                super.restore(state);
+                state.readAllBytes();
+            }
+        }, config -> config.withSnapshots(CHECKPOINT_BYTES, 0));
+        group.elect(1);
+        group.network.cut(1, 3);
+        group.network.cut(2, 3);
+        group.runsFor(400);
+        commits(50);
+        group.offLoop(3).hold();
+        group.network.heal();
+        group.runsUntil(() -> status(1).snapshots().taken() == 1, "the file is written");
+        final long fileIndex = status(1).snapshots().index();
+        group.runsFor(2_000);
+        for (int i = 0; i < 10; i++) {
+            commits(500);
+        }
+        assertEquals(fileIndex + 1, group.log(1).firstIndex());
+        group.offLoop(3).release();
+        group.runsUntil(() -> group.log(3).lastIndex() > fileIndex + 1_000, "node 3 takes entries");
+        AgentGroup.offer(group.agent(1), 10, 64);
+        group.runsUntil(() -> group.log(1).firstIndex() > fileIndex + 1, "the log moves up");
+        assertTrue(group.log(3).lastIndex() < fileIndex + 4_000, "node 3 is at " + group.log(3).lastIndex());
+        group.runsUntil(() -> database(3).forced.count() >= 5_050, "node 3 has caught up");
+        assertEquals(1, status(1).snapshots().taken());
+    }
+
+    @Test
+    void thePauseDoublesWithEachLongWriteThatFails() {
+        node3FallsBehind();
+        group.snapshots(1).setBroken(true);
+        group.offLoop(1).hold();
+        group.network.heal();
+        final long[] pausesMs = new long[4];
+        for (int attempt = 0; attempt < pausesMs.length; attempt++) {
+            final long failedMs = group.elapsedMs();
+            group.runsUntil(() -> status(1).snapshots().writing(), "it is frozen");
+            pausesMs[attempt] = group.elapsedMs() - failedMs;
+            group.runsFor(200);
+            group.offLoop(1).release();
+            group.runsUntil(() -> !status(1).snapshots().writing(), "the write fails");
+            group.offLoop(1).hold();
+        }
+        assertTrue(pausesMs[3] - pausesMs[1] > 1_000, Arrays.toString(pausesMs));
     }
 
     @Test
@@ -427,11 +507,11 @@ class OnDiskTest {
     @Test
     void aMarkKeepsItsFormatAndNoticesEveryFlippedBit() {
         final Membership members = new Membership(2, List.of(new Membership.Member(2, true, false, false, 3, "h:1")));
-        final StateMark mark = new StateMark(1, 2, 3, 4, 5, 6, 7, Optional.of(new Membership.Entry(8, members)),
-            new UnsafeBuffer(new byte[] {9, 10}));
+        final StateMark mark = new StateMark(1, 2, 3, 4, 5, 6, 7, 11,
+            Optional.of(new Membership.Entry(8, members)), new UnsafeBuffer(new byte[] {9, 10}));
         assertEquals("00000001000000000000000100000002000000000000000300000000000000040000000000000005"
-            + "000000000000000600000000000000070000000000000008000000140102010002000103000000000000000300683a31"
-            + "090af7152186", HexFormat.of().formatHex(mark.encode()));
+            + "00000000000000060000000000000007000000000000000b"
+            + "0000000000000008000000140102010002000103000000000000000300683a31090a73712c5a", HexFormat.of().formatHex(mark.encode()));
         assertEquals(mark, StateMark.decode(mark.encode()));
         for (int bit = 0; bit < 8 * mark.encode().length; bit++) {
             final byte[] damaged = mark.encode();

@@ -163,7 +163,7 @@ class OnDiskNodesTest {
 
     private void replaceMark(StateMark mark, long clusterId, long term) {
         database.set(new Commit(Optional.of(new StateMark(clusterId, 0, mark.storeId(), mark.index(), term,
-            mark.stateHash(), mark.time(), mark.members(), mark.sessions()).encode()), 10));
+            mark.stateHash(), mark.time(), mark.date(), mark.members(), mark.sessions()).encode()), 10));
     }
 
     @Test

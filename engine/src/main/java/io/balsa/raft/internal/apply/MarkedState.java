@@ -22,6 +22,8 @@ import org.agrona.io.DirectBufferInputStream;
 /** Writes and checks the marks of a machine whose state is on disk. Used at the start and within its calls only. */
 public final class MarkedState {
     private static final String REBUILD = "start this node with BalsaNode.rebuild(true), so that its peers restore it";
+    private static final String REPLACE =
+        "start this node with BalsaNode.rebuild(true), which deletes the state, so that its peers restore it";
 
     private final StateMachine<?> machine;
     private final OnDisk disk;
@@ -47,11 +49,11 @@ public final class MarkedState {
             mark.requireOwner(owner.clusterId(), owner.nodeId());
             if (mark.storeId() != owner.storeId()) {
                 throw new LogCorruptException("the state on disk was written beside another directory of node "
-                    + owner.nodeId() + ", whose votes are missing here; give that directory, or " + REBUILD);
+                    + owner.nodeId() + ", whose votes are missing here; give that directory, or " + REPLACE);
             }
             if (mark.term() > currentTerm) {
                 throw new LogCorruptException("the state on disk is of term " + mark.term() + ", its directory of term "
-                    + currentTerm + ": the directory is an older copy and may lack votes; " + REBUILD);
+                    + currentTerm + ": the directory is an older copy and may lack votes; " + REPLACE);
             }
         });
         return found;
@@ -93,6 +95,10 @@ public final class MarkedState {
             throw contradiction(mark, "its time is " + time() + ", not " + mark.time(),
                 "commit the time with the data");
         }
+        if (machine instanceof Timed && date() != mark.date()) {
+            throw contradiction(mark, "its date is " + date() + ", not " + mark.date(),
+                "commit the date with the data");
+        }
         // After kill -9 the mark may be in the page cache alone, and the log is about to rely on it.
         disk.checkpoint(mark.encode()).run();
     }
@@ -119,7 +125,7 @@ public final class MarkedState {
             sessions.writeSessions(table);
         }
         return disk.checkpoint(new StateMark(owner.clusterId(), owner.nodeId(), owner.storeId(), index, term,
-            digests.stored(level), time(), members, new UnsafeBuffer(table.toByteArray())).encode());
+            digests.stored(level), time(), date(), members, new UnsafeBuffer(table.toByteArray())).encode());
     }
 
     void clear() throws IOException {
@@ -128,5 +134,9 @@ public final class MarkedState {
 
     private long time() {
         return machine instanceof Timed timed ? timed.now() : 0;
+    }
+
+    private long date() {
+        return machine instanceof Timed timed ? timed.date() : 0;
     }
 }

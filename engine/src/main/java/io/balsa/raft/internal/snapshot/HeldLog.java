@@ -57,7 +57,7 @@ final class HeldLog {
         untilBytes[row] = 0;
     }
 
-    /** Lets go of what the followers have by now. Once for each snapshot, since a compaction costs a force. */
+    /** Lets go of what the followers have by now. Once for each snapshot or mark: a compaction costs a force. */
     void moveUp() {
         System.arraycopy(matchIndex, 0, fromIndex, 0, Rows.MAX);
     }

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 final class OnDemand {
     /** A caller, such as a backup, has this long to read its file, and ten times the write's duration on top. */
     private static final long CALLER_NS = TimeUnit.MINUTES.toNanos(10);
+    /** The pause after a failed write stops doubling at 64 times the write's duration. */
+    private static final int MOST_DOUBLINGS = 6;
     private static final long NONE = Long.MAX_VALUE;
 
     private final long electionTimeoutNs;
@@ -19,6 +21,8 @@ final class OnDemand {
     private long heldUntilNs;
     private long keptUntilNs;
     private long retryNs;
+    /** Counts the writes that have failed in a row. */
+    private int doublings;
     private boolean isMissing;
 
     OnDemand(long electionTimeoutNs) {
@@ -42,8 +46,9 @@ final class OnDemand {
     void onEnded(boolean hasFile) {
         final long tookNs = nowNs - frozenNs;
         heldUntilNs = hasFile ? nowNs + 2 * electionTimeoutNs : nowNs;
+        doublings = hasFile ? 0 : Math.min(doublings + 1, MOST_DOUBLINGS);
         if (!hasFile) {
-            retryNs = nowNs + 2 * electionTimeoutNs + 2 * tookNs;
+            retryNs = nowNs + 2 * electionTimeoutNs + (tookNs << doublings);
         } else if (isRequested) {
             keptUntilNs = Math.max(keptUntilNs, nowNs + CALLER_NS + 10 * tookNs);
         }

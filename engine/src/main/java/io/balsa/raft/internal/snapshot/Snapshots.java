@@ -97,6 +97,7 @@ public final class Snapshots {
     /** The state on disk is durable up to this entry. */
     public void marked(long index) {
         markIndex = index;
+        held.moveUp();
         compactionIsDue = true;
     }
 
@@ -341,7 +342,8 @@ public final class Snapshots {
         final String why = noMemory ? "this process is out of memory; give it more heap (-Xmx)" : cause.getMessage();
         failure = Optional.of(why);
         events.snapshotFailed(why);
-        tell("no snapshot was taken, the log keeps growing: " + why);
+        tell("no snapshot was taken, " + (onDemand == null ? "the log keeps growing: "
+            : "so a member that needs one cannot catch up: ") + why);
         requests.refuse(why);
     }
 
