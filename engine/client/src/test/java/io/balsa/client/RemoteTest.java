@@ -264,7 +264,7 @@ class RemoteTest {
         public Long apply(List<String> ports, String key) {
             final Duration patience = Duration.ofMinutes(2);
             try (BalsaClient own = BalsaClient.of(ports).cluster("tally").key(ClientKey.parse(key)).open();
-                CommandStream<Add, Long> stream = own.stream(COMMANDS, REPLIES, patience)) {
+                 CommandStream<Add, Long> stream = own.stream(COMMANDS, REPLIES, patience)) {
                 stream.submitAsync(new Add("eve", 3), patience).join().orElseThrow();
                 return own.query(SUM, "eve", Reading.LEASE, patience);
             }

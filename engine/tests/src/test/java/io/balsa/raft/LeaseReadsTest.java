@@ -134,8 +134,8 @@ class LeaseReadsTest {
         cutOffNode1();
         group.suspends(1, true, this::hasSuccessor);
         final LookOutcome<Integer> read = await(look(1, Reading.LEASE));
-        assertTrue(assertInstanceOf(LookOutcome.Seen.class, read).index()
-            < Math.max(group.agent(2).status().commitIndex(), group.agent(3).status().commitIndex()));
+        assertTrue(assertInstanceOf(LookOutcome.Seen.class, read).index() < Math
+            .max(group.agent(2).status().commitIndex(), group.agent(3).status().commitIndex()));
         group.runsFor(LEASE.toMillis());
         assertInstanceOf(LookOutcome.NotReadable.class, await(look(1, Reading.LEASE)));
     }

@@ -42,8 +42,9 @@ public final class ClientAgent {
     public CompletableFuture<LookOutcome.Seen<byte @Nullable []>> query(String name, byte[] question, Reading reading,
                                                                         long timeoutNs) {
         final byte[] body = QueryMessages.query(new QueryMessages.Asked(name, reading, question));
-        return requester.ask(PortOperation.QUERY, body, timeoutNs).thenApply(response ->
-            new LookOutcome.Seen<>(response.result().index(), QueryMessages.readResult(response.orElseThrow())));
+        return requester.ask(PortOperation.QUERY, body, timeoutNs)
+            .thenApply(response -> new LookOutcome.Seen<>(response.result().index(),
+                QueryMessages.readResult(response.orElseThrow())));
     }
 
     /** Opens a session, and returns the stream that has it. The stream runs in {@link #doWork} until it has ended. */

@@ -21,7 +21,9 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
     private static final Role[] ROLES = Role.values();
 
     /** Says whether the member leads. The order is part of the messages. */
-    public enum Role { LEADERLESS, FOLLOWS, LEADS }
+    public enum Role {
+        LEADERLESS, FOLLOWS, LEADS
+    }
 
     /** Returns an answer that tells nothing of any group. */
     public static PortAnswer anonymous(Result result) {

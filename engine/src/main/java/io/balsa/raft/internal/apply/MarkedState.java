@@ -88,7 +88,8 @@ public final class MarkedState {
         final long hash = digests.compared(level);
         if (digests.contradicts(hash, mark.stateHash())) {
             throw contradiction(mark, "its digest is " + Long.toHexString(hash) + ", not "
-                + Long.toHexString(mark.stateHash()), "raise stateHashVersion if stateHash was changed; or else commit"
+                + Long.toHexString(mark.stateHash()),
+                "raise stateHashVersion if stateHash was changed; or else commit"
                     + " only in checkpoint");
         }
         if (machine instanceof Timed && time() != mark.time()) {

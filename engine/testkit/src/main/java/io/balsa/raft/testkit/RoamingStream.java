@@ -62,8 +62,8 @@ final class RoamingStream<R> implements StreamAgent.Route<R> {
         return ask(member -> member.submitInOrder(id, command, Duration.ofNanos(2 * timeoutNs)));
     }
 
-    private <T> CompletableFuture<SubmitOutcome<T>> ask(
-        Function<RaftAgent<R>, CompletableFuture<SubmitOutcome<T>>> call) {
+    private <T> CompletableFuture<SubmitOutcome<T>>
+        ask(Function<RaftAgent<R>, CompletableFuture<SubmitOutcome<T>>> call) {
         final CompletableFuture<SubmitOutcome<T>> answer = new CompletableFuture<>();
         final int asked = server;
         for (int copies = isUnlucky() ? 2 * random.nextInt(2) : 1; copies > 0; copies--) {

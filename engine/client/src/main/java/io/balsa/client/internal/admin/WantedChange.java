@@ -36,9 +36,11 @@ public sealed interface WantedChange {
     record OfPriorities(Map<Integer, Integer> priorities) implements WantedChange {
         public OfPriorities {
             priorities = new TreeMap<>(priorities);
-            final Membership unused = new Membership(Levels.LEADER_POLICY, priorities.entrySet().stream().map(one ->
-                new Membership.Member(one.getKey(), true, false, false, Membership.ANY_STORE, "", one.getValue()))
-                .toList());
+            final Membership unused = new Membership(Levels.LEADER_POLICY,
+                priorities.entrySet().stream()
+                    .map(one -> new Membership.Member(one.getKey(), true, false, false, Membership.ANY_STORE, "",
+                        one.getValue()))
+                    .toList());
         }
     }
 
