@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.StampedLock;
 
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
@@ -49,6 +50,8 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
     private final WriteOptions writes = new WriteOptions();
     private final WriteBatchWithIndex changes = new WriteBatchWithIndex(true);
     private final RocksDB db;
+    /** Read-locked during each native call: on a stalled disk, one may outlast the node's close. */
+    private final StampedLock inUse = new StampedLock();
     /** The sum of the accounts' digests. */
     private long hash;
 
@@ -67,11 +70,10 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
         final long balance = numberIn(before) + deposit.amount();
         final byte[] after =
             ByteBuffer.allocate(Long.BYTES + deposit.receipt().length).putLong(balance).put(deposit.receipt()).array();
-        try {
+        use(() -> {
             changes.put(key, after);
-        } catch (RocksDBException e) {
-            throw new IllegalStateException(e);
-        }
+            return after;
+        });
         hash += digest(deposit.account(), after) - digest(deposit.account(), before);
         return balance;
     }
@@ -87,7 +89,8 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
     }
 
     @Override
-    public Optional<byte[]> open() {
+    public Optional<byte[]> open() throws IOException {
+        call(changes::clear); // a node that has failed leaves its commands here
         hash = numberIn(get(HASH));
         return Optional.ofNullable(get(MARK));
     }
@@ -98,16 +101,16 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
             changes.put(HASH, ByteBuffer.allocate(Long.BYTES).putLong(hash).array());
             changes.put(MARK, mark);
             db.write(writes, changes);
+            changes.clear();
         });
-        changes.clear();
         return () -> call(db::syncWal);
     }
 
     @Override
     public void clear() throws IOException {
-        changes.clear();
         hash = 0;
         call(() -> {
+            changes.clear();
             db.deleteRange(ACCOUNTS, END); // one atomic write, so the mark goes with the data
             db.syncWal();
         });
@@ -115,22 +118,29 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
 
     @Override
     public StateMachine.View freeze() {
-        final Snapshot snapshot = db.getSnapshot();
+        final Snapshot snapshot = use(db::getSnapshot);
         return new StateMachine.View() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
-                write(snapshot, new DataOutputStream(out));
+                call(() -> write(snapshot, new DataOutputStream(out)));
             }
 
             @Override
             public void release() {
-                db.releaseSnapshot(snapshot);
+                final long stamp = inUse.readLock();
+                try {
+                    if (db.isOwningHandle()) {
+                        db.releaseSnapshot(snapshot);
+                    }
+                } finally {
+                    inUse.unlockRead(stamp);
+                }
             }
         };
     }
 
     /** Writes the accounts alone: the mark differs from member to member. */
-    private void write(Snapshot snapshot, DataOutputStream out) throws IOException {
+    private void write(Snapshot snapshot, DataOutputStream out) throws IOException, RocksDBException {
         try (ReadOptions frozen = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
              RocksIterator rows = db.newIterator(frozen)) {
             for (rows.seek(ACCOUNTS); rows.isValid() && rows.key()[0] == ACCOUNTS[0]; rows.next()) {
@@ -139,14 +149,17 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
                 out.write(rows.key(), ACCOUNTS.length, Long.BYTES);
                 out.write(value);
             }
-            call(rows::status); // an iterator also ends at a read that fails
+            rows.status(); // an iterator also ends at a read that fails
             out.writeInt(0);
         }
     }
 
     @Override
     public void restore(InputStream state) throws IOException {
-        final DataInputStream in = new DataInputStream(state);
+        call(() -> read(new DataInputStream(state)));
+    }
+
+    private void read(DataInputStream in) throws IOException, RocksDBException {
         try (WriteBatch part = new WriteBatch()) {
             for (int length = in.readInt(); length > 0; length = in.readInt()) {
                 final long account = in.readLong();
@@ -160,27 +173,26 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
                 }
             }
             db.write(writes, part);
-        } catch (RocksDBException e) {
-            throw new IOException(e);
         }
     }
 
-    /** Drops the open transaction. Close the node first. */
+    /** Waits for calls that still run, and drops the open transaction. Close the node first. */
     @Override
     public void close() {
-        db.close();
-        changes.close();
-        writes.close();
-        reads.close();
-        options.close();
+        final long stamp = inUse.writeLock();
+        try {
+            db.close();
+            changes.close();
+            writes.close();
+            reads.close();
+            options.close();
+        } finally {
+            inUse.unlockWrite(stamp);
+        }
     }
 
     private byte[] get(byte[] key) {
-        try {
-            return changes.getFromBatchAndDB(db, reads, key);
-        } catch (RocksDBException e) {
-            throw new IllegalStateException(e);
-        }
+        return use(() -> changes.getFromBatchAndDB(db, reads, key));
     }
 
     private static byte[] keyOf(long account) {
@@ -195,16 +207,44 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
         return value == null ? 0 : StateHash.of(account, StateHash.of(value));
     }
 
-    private static void call(DatabaseCall call) throws IOException {
+    private <T> T use(DatabaseQuery<T> query) {
+        final long stamp = enter();
+        try {
+            return query.get();
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            inUse.unlockRead(stamp);
+        }
+    }
+
+    private void call(DatabaseCall call) throws IOException {
+        final long stamp = enter();
         try {
             call.run();
         } catch (RocksDBException e) {
             throw new IOException(e);
+        } finally {
+            inUse.unlockRead(stamp);
         }
+    }
+
+    private long enter() {
+        final long stamp = inUse.readLock();
+        if (!db.isOwningHandle()) {
+            inUse.unlockRead(stamp);
+            throw new IllegalStateException("the accounts are closed; close the node first");
+        }
+        return stamp;
+    }
+
+    @FunctionalInterface
+    private interface DatabaseQuery<T> {
+        T get() throws RocksDBException;
     }
 
     @FunctionalInterface
     private interface DatabaseCall {
-        void run() throws RocksDBException;
+        void run() throws IOException, RocksDBException;
     }
 }

@@ -39,6 +39,8 @@ public final class MmapStorage implements Storage {
     private static final Set<String> UNFINISHED = Set.of("lock", "log", "vote.new");
     /** Each time, the page cache has dropped something more that the disk never had. */
     private static final int MOST_READS = 100;
+    /** What snapshots leave free for a state on disk, beside two segments for the log. */
+    private static final long STATE_RESERVE_BYTES = 128 << 20;
 
     private final Path dir;
     private final String group;
@@ -51,10 +53,11 @@ public final class MmapStorage implements Storage {
     private final SnapshotFiles snapshots;
     private final DirectoryLock lock;
     private final CommittedFile committed;
+    private final long reserveBytes;
     private boolean closed;
 
     private MmapStorage(Path dir, String group, Disk disk, VoteFile votes, MmapRaftLog log, WriterChoice writerChoice,
-                        SnapshotFiles snapshots, DirectoryLock lock) {
+                        SnapshotFiles snapshots, DirectoryLock lock, MmapConfig config) {
         this.dir = dir;
         this.group = group;
         this.disk = disk;
@@ -67,6 +70,7 @@ public final class MmapStorage implements Storage {
         this.snapshots = snapshots;
         this.lock = lock;
         this.committed = CommittedFile.open(dir, identity, votes.bootCounter(), disk);
+        this.reserveBytes = STATE_RESERVE_BYTES + 2L * config.segmentBytes();
     }
 
     /**
@@ -180,6 +184,7 @@ public final class MmapStorage implements Storage {
      * cannot be read counts as damaged, but not what this process has no right to read.
      *
      * @return the standing; empty when the directory is sound, and was left as it is
+     * @throws RaftException when the node's state is on disk: only with its mark can the directory be judged
      */
     public static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId) {
         return rebuildIfDamaged(dir, clusterId, nodeId, Durability.FORCED);
@@ -191,11 +196,12 @@ public final class MmapStorage implements Storage {
      * @param durability the group's mode, in case the directory has lost it
      */
     public static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Durability durability) {
-        return rebuildIfDamaged(dir, clusterId, nodeId, durability, Optional.empty());
+        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, durability, RealDisk.REAL);
     }
 
     /**
-     * As above, for a node whose state is on disk. The caller clears that state after the directory was emptied.
+     * As above, for a node whose state is on disk. Afterwards the caller clears a state whose mark is of another store
+     * or of a later term.
      *
      * @param mark stands for the front of the log, as a snapshot does; the directory counts as damaged, and its votes
      *             as lost, when the mark is of another store or of a later term
@@ -207,7 +213,7 @@ public final class MmapStorage implements Storage {
     }
 
     static Optional<Standing> rebuildIfDamaged(Path dir, long clusterId, int nodeId, Disk disk) {
-        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, Durability.FORCED, Optional.empty(), disk);
+        return Rebuild.prepareIfDamaged(dir, clusterId, nodeId, Durability.FORCED, disk);
     }
 
     /**
@@ -268,7 +274,7 @@ public final class MmapStorage implements Storage {
             disk.createDirectories(logDirectory);
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
             final MmapRaftLog log = openLog(dir, group, config.withWriter(choice.writer()), logThread, votes, spare);
-            return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock);
+            return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, config);
         } catch (IOException e) {
             release(snapshots, votes, lock);
             throw new StorageException("the log in " + dir + " cannot be opened: " + e
@@ -454,6 +460,24 @@ public final class MmapStorage implements Storage {
         } catch (IOException e) {
             throw new RaftException("directory " + dir + " cannot be read: " + e + "; check its path and rights", e);
         }
+    }
+
+    @Override
+    public void noteStateOnDisk(boolean isOnDisk) {
+        snapshots.leaveFree(isOnDisk ? reserveBytes : 0);
+        Threads.uninterrupted(() -> {
+            try {
+                if (!isOnDisk) {
+                    StoreMark.STATE_ON_DISK.erase(dir, disk);
+                } else if (!StoreMark.STATE_ON_DISK.names(dir, identity.storeId(), disk)) {
+                    StoreMark.STATE_ON_DISK.write(dir, identity.storeId(), disk);
+                    disk.forceDirectory(dir);
+                }
+            } catch (IOException e) {
+                throw new StorageException(StoreMark.STATE_ON_DISK.path(dir) + " cannot be changed: " + e
+                    + "; check the disk's space and rights, or delete that file", e);
+            }
+        });
     }
 
     @Override

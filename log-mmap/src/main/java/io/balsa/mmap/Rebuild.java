@@ -63,12 +63,23 @@ final class Rebuild {
             rebuild -> Optional.of(rebuild.prepare())).orElseThrow();
     }
 
-    /** Empties it unless it is sound; empty if it is. */
+    /** Empties it unless it is sound; empty if it is. Refuses where only a mark could tell. */
+    static Optional<Standing> prepareIfDamaged(Path dir, long clusterId, int nodeId, Durability durability, Disk disk) {
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), disk), rebuild -> {
+            if (rebuild.isSound()) {
+                return rebuild.leave();
+            }
+            rebuild.refuseStateOnDisk();
+            return Optional.of(rebuild.prepare());
+        });
+    }
+
+    /** As above, for a state on disk, which may have no mark. */
     static Optional<Standing> prepareIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
                                                Optional<StateMark> mark, Disk disk) {
         mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
         return locked(new Rebuild(dir, clusterId, nodeId, durability, mark, disk),
-            rebuild -> rebuild.isSound() ? Optional.empty() : Optional.of(rebuild.prepare()));
+            rebuild -> rebuild.isSound() ? rebuild.leave() : Optional.of(rebuild.prepare()));
     }
 
     /** What is done while nobody else can have the directory open. */
@@ -94,8 +105,8 @@ final class Rebuild {
     }
 
     /**
-     * Whether a start would find all that it needs: the log, and the newest snapshot to its end or a mark that reaches
-     * the log. What cannot be read is lost; but what this process may not read is not, and nothing is emptied for that.
+     * Whether a start would find all that it needs: the log, and the newest snapshot to its end or a mark that covers
+     * it. What cannot be read is lost; but what this process may not read is not, and nothing is emptied for that.
      */
     private boolean isSound() throws IOException {
         try {
@@ -104,15 +115,34 @@ final class Rebuild {
             if (lacksVotes(slot)) {
                 return false;
             }
-            if (mark.filter(found -> found.index() >= firstIndex - 1).isPresent()) {
-                return true;
-            }
-            final Optional<Path> newest = SnapshotDirectory.newest(SnapshotDirectory.of(dir));
-            return newest.isPresent() ? isSound(newest.get(), firstIndex) : firstIndex == 1;
+            final Optional<Path> newest = SnapshotDirectory.newest(SnapshotDirectory.of(dir))
+                .filter(file -> mark.isEmpty() || SnapshotDirectory.indexOf(file) > markIndex());
+            return newest.isPresent() ? isSound(newest.get(), firstIndex) : firstIndex - 1 <= markIndex();
         } catch (AccessDeniedException e) {
             throw e;
         } catch (LogCorruptException | IOException unreadable) {
             return false;
+        }
+    }
+
+    private long markIndex() {
+        return mark.map(StateMark::index).orElse(0L);
+    }
+
+    private Optional<Standing> leave() throws IOException {
+        NeedlessSnapshots.setAsideUnreadable(dir, markIndex(), disk);
+        return Optional.empty();
+    }
+
+    private void refuseStateOnDisk() throws IOException {
+        if (!Files.exists(StoreMark.STATE_ON_DISK.path(dir)) || !Files.exists(VoteFile.path(dir))) {
+            return;
+        }
+        final Optional<VoteFile.Slot> slot = VoteFile.readableSlots(dir, disk).newest();
+        if (slot.isPresent() && StoreMark.STATE_ON_DISK.names(dir, slot.get().identity().storeId(), disk)) {
+            throw new RaftException("directory " + dir + " is that of a member whose state is on disk, and may be sound"
+                + " with that state; give BalsaNode.start or open the OnDisk machine, or, to go back to a state in"
+                + " memory, delete " + StoreMark.STATE_ON_DISK.path(dir));
         }
     }
 

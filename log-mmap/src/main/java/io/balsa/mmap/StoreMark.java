@@ -22,7 +22,9 @@ enum StoreMark {
     /** That group existed already, see {@link Storage#markSecondFounding}. */
     SECOND_FOUNDING(".second-founding"),
     /** It has taken the place of another directory for good, see {@link Storage#keepNaming}. */
-    NAMED(".named");
+    NAMED(".named"),
+    /** Its member last ran with its state on disk, see {@link Storage#noteStateOnDisk}. */
+    STATE_ON_DISK(".state-on-disk");
 
     private final String file;
 

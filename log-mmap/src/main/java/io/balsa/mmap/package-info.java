@@ -16,6 +16,7 @@
  *    .committed                      how far the log was known to be committed at the last clean stop
  *    .second-founding                the store id, where that group has turned out to exist already
  *    .named                          the store id, where this directory has replaced another one for good
+ *    .state-on-disk                  the store id, where the member last ran with its state on disk
  *    log/
  *      run-0000000007/               one directory per start, by boot counter: a Chronicle Queue of its own
  *        19700101-12LX.cq4           segment 12 (the queue's clock counts segments as hours)

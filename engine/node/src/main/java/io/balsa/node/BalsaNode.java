@@ -28,7 +28,6 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
-import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -147,8 +146,10 @@ public final class BalsaNode {
     /**
      * Says whether a damaged or wiped directory is to be emptied, and filled again by the peers; see
      * {@link MmapStorage#rebuildIfDamaged(Path, long, int, Durability)}. A sound one is left as it is. Name the group
-     * and its durability as well, where they are not the defaults: a wiped directory no longer tells them. A state
-     * {@link OnDisk} is cleared with its directory, or alone if its mark is damaged; never that of another member.
+     * and its durability as well, where they are not the defaults: a wiped directory no longer tells them.
+     *
+     * <p>A state {@link OnDisk} is kept, and the member goes on from its mark. It is <b>deleted</b>, not moved aside,
+     * if it has no mark, or if the directory has lost its identity or is an older copy. A damaged mark is refused.
      */
     public BalsaNode rebuild(boolean rebuild) {
         this.rebuild = rebuild;
@@ -250,7 +251,7 @@ public final class BalsaNode {
 
     /**
      * Opens the directory and the ports without taking part yet, for callers who look at the storage first or keep it.
-     * For a state on disk, call {@link #open(OnDisk)}.
+     * For a state on disk, call {@link #open(OnDisk)}: this method refuses to empty such a member's directory.
      *
      * @throws IllegalArgumentException when the description cannot work: nothing was changed
      * @throws RaftException            when a part cannot be opened: one line that says what to do
@@ -298,12 +299,13 @@ public final class BalsaNode {
         if (recovers) {
             directory.requireNeedOfRecovery();
         }
-        final Optional<StateMark> mark = state.flatMap(this::markOf);
+        final Optional<StateMark> mark = state.flatMap(StateMark::of);
         final OpenNode.Preparation preparation =
-            rebuild ? directory.rebuild(mark) : directory.formatIfEmpty(standingOfNew(), mark);
+            rebuild ? directory.rebuild(state.isPresent(), mark) : directory.formatIfEmpty(standingOfNew(), mark);
         final MmapStorage storage = MmapStorage.open(dir, log, groupName, logThread);
         try {
-            final boolean clears = rebuild && (preparation == OpenNode.Preparation.EMPTIED || mark.isEmpty());
+            final boolean clears = rebuild && mark.filter(found -> found.storeId() != storage.identity().storeId()
+                || found.term() > storage.votes().currentTerm()).isPresent();
             if (clears) { // behind the lower standing, so that a voter never lacks what it has acknowledged
                 state.ifPresent(BalsaNode::clear);
             }
@@ -327,18 +329,6 @@ public final class BalsaNode {
                 e.addSuppressed(alsoFailed);
             }
             throw e;
-        }
-    }
-
-    /** To a rebuild, a damaged mark is a lost one. */
-    private Optional<StateMark> markOf(OnDisk state) {
-        try {
-            return StateMark.of(state);
-        } catch (LogCorruptException damaged) {
-            if (!rebuild) {
-                throw damaged;
-            }
-            return Optional.empty();
         }
     }
 

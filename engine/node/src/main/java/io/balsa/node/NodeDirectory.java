@@ -79,8 +79,10 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
     }
 
     /** Empties the directory if it is damaged, so that the peers fill it again. */
-    OpenNode.Preparation rebuild(Optional<StateMark> mark) {
-        return MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability, mark).isPresent()
-            ? OpenNode.Preparation.EMPTIED : OpenNode.Preparation.NONE;
+    OpenNode.Preparation rebuild(boolean isOnDisk, Optional<StateMark> mark) {
+        final Optional<Storage.Standing> emptied =
+            isOnDisk ? MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability, mark)
+                : MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability);
+        return emptied.isPresent() ? OpenNode.Preparation.EMPTIED : OpenNode.Preparation.NONE;
     }
 }

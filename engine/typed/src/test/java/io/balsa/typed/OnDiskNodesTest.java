@@ -182,14 +182,38 @@ class OnDiskNodesTest {
     }
 
     @Test
-    void aStateThatIsWipedOrHasADamagedMarkIsRefusedAndRebuilt() throws IOException {
-        for (final String words : List.of("covers entries up to 0", "is damaged")) {
-            runsAlone();
-            database.set(words.equals("is damaged") ? new Commit(Optional.of(new byte[100]), 10) : Commit.EMPTY);
-            assertRefused(member(), words);
-            assertRebuiltAs(Standing.REBUILDING);
-            Files.move(directory(), dir.resolve(words));
+    void aDamagedMarkIsRefusedUntilItsStateIsDeletedAndRebuilt() {
+        runsAlone();
+        database.set(new Commit(Optional.of(new byte[100]), 10));
+        assertRefused(member(), "is damaged");
+        assertRefused(member().rebuild(true), "delete the state");
+        assertEquals(Standing.VOTER, MmapStorage.identityOf(directory()).orElseThrow().standing());
+        database.set(Commit.EMPTY);
+        assertRefused(member(), "covers entries up to 0");
+        assertRebuiltAs(Standing.REBUILDING);
+    }
+
+    @Test
+    void aRebuildWithoutTheMachineIsRefused() {
+        runsAlone();
+        final String said = assertThrows(RaftException.class, () -> member().rebuild(true).open().close()).getMessage();
+        assertTrue(said.contains("whose state is on disk"), said);
+        try (TypedNode<Add, Long> node = TypedNode.start(member(), new Sum(database))) {
+            assertEquals(11, node.submit(new Add(1), PATIENCE).orElseThrow());
         }
+    }
+
+    @Test
+    void aRebuildOfALostLogKeepsTheStateWhichCanBeRescued() throws IOException {
+        final StateMark mark = runsAlone();
+        Files.move(directory().resolve("log"), dir.resolve("lost"));
+        try (TypedNode<Add, Long> node = TypedNode.start(member().rebuild(true), new Sum(database))) {
+            assertEquals(mark.index(), node.raft().status().appliedIndex());
+        }
+        assertEquals(Standing.REBUILDING, MmapStorage.identityOf(directory()).orElseThrow().standing());
+        assertEquals(10, database.get().sum());
+        assertEquals(mark.index(), TypedNode.rescue(Rescue.of(directory()).oldMembersAreStopped(true),
+            dir.resolve("rescued"), new Sum(database)).index());
     }
 
     @Test

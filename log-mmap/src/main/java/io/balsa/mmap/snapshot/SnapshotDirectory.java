@@ -43,6 +43,12 @@ public final class SnapshotDirectory {
         return directory.resolve(stem(snapshot) + SUFFIX);
     }
 
+    /** Returns the last entry of a finished snapshot, by its name. */
+    public static long indexOf(Path file) {
+        final String name = FileNames.of(file);
+        return Long.parseUnsignedLong(name.substring(0, name.indexOf('-')));
+    }
+
     /** What is being received, whose content is announced. */
     public static Path receiving(Path directory, Snapshot snapshot) {
         return directory.resolve(stem(snapshot) + RECEIVING);

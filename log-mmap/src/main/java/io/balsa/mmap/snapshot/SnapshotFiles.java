@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.disk.ForwardingDisk;
 import io.balsa.mmap.snapshot.SnapshotFormat.Header;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
@@ -65,6 +66,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private IncomingSnapshot incoming;
     private volatile Optional<Snapshot> newest = Optional.empty();
     private volatile boolean closed;
+    private volatile long reserveBytes;
 
     private SnapshotFiles(Path directory, long clusterId, Pace pace, Disk disk) {
         this.directory = directory;
@@ -167,7 +169,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private Snapshot write(Path unfinished, Header header, StateMachine.View view) throws IOException {
         disk.delete(unfinished);
         try (PacedFile file = new PacedFile(disk.open(unfinished, StandardOpenOption.CREATE_NEW,
-            StandardOpenOption.WRITE), disk, pace, () -> closed)) {
+            StandardOpenOption.WRITE), reserving(unfinished), pace, () -> closed)) {
             final SnapshotWriter writer = new SnapshotWriter(header, file);
             try {
                 view.writeTo(writer);
@@ -177,6 +179,30 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             }
             return writer.finish().snapshot();
         }
+    }
+
+    /** From now on a snapshot that would leave fewer bytes free is neither saved nor received. */
+    public void leaveFree(long bytes) {
+        reserveBytes = bytes;
+    }
+
+    void requireReserve(Path file, long moreBytes) throws IOException {
+        final long reserve = reserveBytes;
+        if (reserve > 0 && disk.usableBytes(file) - moreBytes < reserve) {
+            throw new IOException("it does not fit, since " + (reserve >> 20) + " MiB stay free for the log and the"
+                + " state on disk");
+        }
+    }
+
+    /** A view does not tell its length, so each write looks. */
+    private Disk reserving(Path file) {
+        return new ForwardingDisk(disk) {
+            @Override
+            public int write(FileChannel channel, ByteBuffer source, long position) throws IOException {
+                requireReserve(file, source.remaining());
+                return super.write(channel, source, position);
+            }
+        };
     }
 
     /** Makes a forced file the newest snapshot, unless there is a newer one; in place of one of the same entry. */

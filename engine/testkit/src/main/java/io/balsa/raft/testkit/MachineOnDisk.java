@@ -61,6 +61,7 @@ class MachineOnDisk<R> implements StateMachine<R>, OnDisk {
     @Override
     public Optional<byte[]> open() throws IOException {
         machine.restore(new ByteArrayInputStream(state.newest().state().orElse(empty)));
+        hasChanges = false;
         return state.newest().mark().map(StateMark::encode);
     }
 

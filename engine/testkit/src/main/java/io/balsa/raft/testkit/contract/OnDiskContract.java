@@ -8,11 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks what every {@link OnDisk} machine must do. A machine's own test extends this, and says how one is opened and
  * what its commands look like. Replies are compared by equals; states by their view's bytes, their digest and their
- * time. Forces are checked only as far as {@link #losePower} drops what was not forced.
+ * time, date and next timer. Forces are checked only as far as {@link #losePower} drops what was not forced.
  *
  * @param <R> the machine's result
  */
@@ -53,7 +54,7 @@ public abstract class OnDiskContract<R> {
     private StateMachine<R> machine;
     private int applied;
 
-    private record State(UnsafeBuffer view, long hash, long time) {
+    private record State(UnsafeBuffer view, long hash, long time, long date, long wakeAt) {
     }
 
     /** Returns a machine on the state in this directory, which exists and is empty at first. */
@@ -126,6 +127,20 @@ public abstract class OnDiskContract<R> {
             assertEquals(mark, restart(), "the mark of the last forced checkpoint");
             assertState();
         }
+    }
+
+    @Test
+    void openingAgainDropsTheOpenTransaction() throws Exception {
+        applyUpTo(STEP);
+        checkpoint().run();
+        applyUpTo(2 * STEP);
+        disk().open(); // a node has failed, and another is started on its machine
+        applied = STEP;
+        checkpoint().run();
+        assertState();
+        assertEquals(STEP, restart());
+        assertState();
+        applyUpTo(2 * STEP);
     }
 
     @Test
@@ -211,8 +226,14 @@ public abstract class OnDiskContract<R> {
         checkpoint().run();
         clear();
         final byte[] whole = states.getLast().view.byteArray();
-        assertThrows(Exception.class,
-            () -> machine.restore(new ByteArrayInputStream(Arrays.copyOf(whole, whole.length / 2))));
+        final InputStream unreadable = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                throw new IOException("the rest of the snapshot cannot be read");
+            }
+        };
+        assertThrows(Exception.class, () -> machine
+            .restore(new SequenceInputStream(new ByteArrayInputStream(whole, 0, whole.length / 2), unreadable)));
         assertEquals(0, restart(), "the mark of half a restore");
         clear();
         assertState();
@@ -292,6 +313,7 @@ public abstract class OnDiskContract<R> {
     private Object applyNext() {
         final byte[] command = commands.get(applied++);
         if (machine instanceof Timed timed) {
+            timed.onDate(1_800_000_000_000L + 2L * applied);
             timed.onTime(2L * applied - 1, 1_700_000_000_000L + applied);
         }
         return machine.apply(2L * applied, 1, new UnsafeBuffer(command), 0, command.length);
@@ -310,7 +332,9 @@ public abstract class OnDiskContract<R> {
     private State state() throws IOException {
         final StateMachine.View view = view();
         try {
-            return new State(bytesOf(view), machine.stateHash(), machine instanceof Timed timed ? timed.now() : 0);
+            return machine instanceof Timed timed
+                ? new State(bytesOf(view), machine.stateHash(), timed.now(), timed.date(), timed.wakeAt())
+                : new State(bytesOf(view), machine.stateHash(), 0, 0, Timed.NEVER);
         } finally {
             view.release();
         }
