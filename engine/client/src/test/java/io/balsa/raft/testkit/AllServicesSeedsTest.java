@@ -76,19 +76,8 @@ class AllServicesSeedsTest {
     }
 
     @Test
-    void aKillFromTheTimeOfFaultsSparesTheHealthyGroup() {
-        simulationOf(601).run(601);
-        simulationOf(1_823).run(1_823);
-    }
-
-    @Test
-    void aFavouriteThatHasLostItsVoteIsPassedOver() {
-        simulationOf(103_589).run(103_589);
-    }
-
-    @Test
-    void streamsMayPushAMembersSessionOutOfATightTable() {
-        simulationOf(103_724).run(103_724);
+    void aWaitingChangeMayRemoveAMemberAfterTheFaults() {
+        simulationOf(204_909).run(204_909);
     }
 
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */

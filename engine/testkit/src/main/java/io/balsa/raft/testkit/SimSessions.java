@@ -89,6 +89,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         final long patienceNs = PATIENCE * plan.timeoutNs();
         if (sharesRoom) {
             world.nodes().forEach(node -> node.process().ifPresent(SimProcess::spare));
+            world.runUntil(world.schedule().now() + 2 * plan.timeoutNs()); // a change that was waiting begins
         } else {
             world.runUntil(world.schedule().now() + patienceNs + plan.timeoutNs()); // earlier submissions end
         }
