@@ -51,6 +51,7 @@
   <sbe:message name="Session" id="12" description="The result of opening a stream; that request has no body">
     <field name="session" id="1" type="int64"/>
     <field name="maxCommandBytes" id="2" type="int32"/>
+    <field name="window" id="3" type="int32" description="The most commands that the stream may have under way"/>
   </sbe:message>
   <sbe:message name="Commands" id="13" description="Commands of one stream, with consecutive sequences">
     <field name="session" id="1" type="int64"/>

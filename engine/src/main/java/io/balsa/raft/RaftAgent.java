@@ -107,6 +107,11 @@ public final class RaftAgent<R> {
         return parts.submissions().offer(Submission.<R>inOrder(id, command, timeout)).outcome;
     }
 
+    /** As {@link RaftNode#streamWindow}. Any thread. */
+    public int streamWindow() {
+        return parts.streamWindow();
+    }
+
     /** As {@link RaftNode#enableFeed}, without waiting. Any thread. */
     public CompletableFuture<SubmitOutcome<Long>> enableFeed(Duration timeout) {
         return parts.submissions().offer(Submission.ofFeed(timeout)).outcome;

@@ -190,6 +190,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
+     * Returns the window for a {@link StreamAgent}: its share of this member's {@link SessionLimits#replies}.
+     *
+     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     */
+    public int streamWindow() {
+        return agent.streamWindow();
+    }
+
+    /**
      * Makes the group record which commands of sessions have no effect, so that {@link #feed} can leave them out. It
      * needs level 5 and lasts for the group's life; further calls change nothing. A machine without sessions has a feed
      * without this call. The reply is the index behind which the record reaches.

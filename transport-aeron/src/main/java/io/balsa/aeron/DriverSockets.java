@@ -59,6 +59,11 @@ final class DriverSockets {
         return cap.isEmpty() || cap.get().admits(setup.sessionId(), setup.streamId(), setup.termLength());
     }
 
+    /** Returns the longest term that senders are offered. */
+    int longestTerm() {
+        return cap.isEmpty() ? flows.longestTerm() : cap.get().longestTerm();
+    }
+
     void beginBatch() {
         batch++;
         bell.releaseClosed();

@@ -24,6 +24,7 @@ final class Flows {
     /** Waits for its publication, which an invoked driver makes or refuses within the same call. */
     private SendFlow initialized;
     private AtomicCounter mappedBytes;
+    private volatile int longestWanted = TermLengths.LONGEST;
 
     Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator, TransportThreads threads) {
         this.threads = threads;
@@ -55,6 +56,15 @@ final class Flows {
     /** Returns the longest term for which this driver has memory now. */
     int longestTerm() {
         return TermLengths.fitting(growthLimit - mappedBytes.get());
+    }
+
+    /** Keeps publications to a term beyond which no receiver goes, however much memory it has. Any thread. */
+    void wantAtMost(int term) {
+        longestWanted = term;
+    }
+
+    int longestWanted() {
+        return longestWanted;
     }
 
     /** Returns whether some publication goes to another host. */

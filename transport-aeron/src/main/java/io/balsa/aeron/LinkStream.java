@@ -37,7 +37,7 @@ final class LinkStream {
     /** Takes what arrives. */
     interface Listener {
         /** Returns whether a message of several parts, of which so many bytes have come, may go on. */
-        boolean onPart(int held, int length);
+        boolean onPart(long id, int held, int length);
 
         void onMessage(LinkStream stream, Endpoint sender, long id, int flags, byte[] message);
 
@@ -190,7 +190,8 @@ final class LinkStream {
                 assembly = new LinkAssembly(new Endpoint(host, LinkFrame.port(buffer, offset)));
             }
             final int flags = LinkFrame.flags(buffer, offset);
-            if ((flags & LinkFrame.END) == 0 && !listener.onPart(assembly.heldBytes(), length)) {
+            if ((flags & LinkFrame.END) == 0
+                && !listener.onPart(LinkFrame.id(buffer, offset), assembly.heldBytes(), length)) {
                 assembly.drop();
                 return;
             }

@@ -113,8 +113,7 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
         if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
             status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
             status.frameLength(STATUS_LENGTH);
-            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.flows.longestTerm(),
-                clock.nanoTime());
+            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.longestTerm(), clock.nanoTime());
             sendTo(statusBytes.clear(), flow.sender());
         } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK || flow.admitsNak(clock.nanoTime())) {
             sendTo(buffer, flow.sender());

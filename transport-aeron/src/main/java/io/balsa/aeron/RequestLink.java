@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -72,6 +73,8 @@ public final class RequestLink implements AutoCloseable {
     private long nextId = new SecureRandom().nextLong() >>> 1;
     /** When a long message was last seen on its way. */
     private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
+    /** The same for each link that this one asks, by the address as the caller wrote it. */
+    private final Map<Endpoint, Long> transferredWithNs = new ConcurrentHashMap<>();
     private volatile boolean running = true;
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
@@ -145,7 +148,10 @@ public final class RequestLink implements AutoCloseable {
      * @throws TransportException when the buffers find no room
      */
     public static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key) {
-        return open(host, ANY_PORT, base, LinkRole.client(key), InetAddress::getByName, EmbeddedAeron.Tuning.NONE);
+        final RequestLink link =
+            open(host, ANY_PORT, base, LinkRole.client(key), InetAddress::getByName, EmbeddedAeron.Tuning.NONE);
+        link.aeron.sockets().flows.wantAtMost(ConnectionCap.LONGEST_TERM);
+        return link;
     }
 
     static RequestLink open(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
@@ -231,6 +237,12 @@ public final class RequestLink implements AutoCloseable {
         return System.nanoTime() - transferredNs < TRANSFER_PAUSE_NS;
     }
 
+    /** As {@link #isTransferring()}, for the questions to one link and their answers. */
+    public boolean isTransferring(Endpoint whom) {
+        final Long seenNs = transferredWithNs.get(whom);
+        return seenNs != null && System.nanoTime() - seenNs < TRANSFER_PAUSE_NS;
+    }
+
     /** Stops answering and asking; what waits for an answer is told so. */
     @Override
     public void close() {
@@ -291,6 +303,7 @@ public final class RequestLink implements AutoCloseable {
             if (nowNs - restNs >= 0) {
                 restNs = nowNs + REST_NS;
                 peers.values().removeIf(LinkPeer::restsIfIdle);
+                transferredWithNs.values().removeIf(seenNs -> nowNs - seenNs >= TRANSFER_PAUSE_NS);
             }
             if (work == 0 && outgoing.isEmpty()) {
                 aeron.await(sleepNs(nowNs));
@@ -344,6 +357,7 @@ public final class RequestLink implements AutoCloseable {
                 work += peer.getValue().flush(nowNs);
                 if (peer.getValue().takeProgress()) {
                     transferredNs = nowNs;
+                    transferredWithNs.put(peer.getKey().whom, nowNs);
                 }
             } catch (AeronException e) { // no room: this one peer is tried again in a while
                 aeron.errors().onRefused(peer.getKey().whom.toString(), e);
@@ -399,8 +413,12 @@ public final class RequestLink implements AutoCloseable {
     /** Passes questions to the handler, and answers to their futures. */
     private final class Arrivals implements LinkStream.Listener {
         @Override
-        public boolean onPart(int held, int length) {
+        public boolean onPart(long id, int held, int length) {
             transferredNs = System.nanoTime();
+            final Question question = questions.get(id);
+            if (question != null) {
+                transferredWithNs.put(question.whom, transferredNs);
+            }
             return role.limits().allows(held, length, streams::heldBytes);
         }
 

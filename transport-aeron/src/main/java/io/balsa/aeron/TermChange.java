@@ -78,7 +78,7 @@ final class TermChange {
 
     private void lengthen(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
         final int wanted = Math.min(Math.max(TermLengths.after(term), TermLengths.holding(expected)),
-            TermLengths.usable(flow.roundTrip().baseNs()));
+            Math.min(flows.longestWanted(), TermLengths.usable(flow.roundTrip().baseNs())));
         final int length = Math.min(wanted, Math.min(flows.longestTerm(), Integer.highestOneBit(flow.longestTerm())));
         if (length > term) {
             periodBeganNs = nowNs;

@@ -227,7 +227,9 @@ class BetweenHostsTest {
             boolean wasTransferring = false;
             while (!answer.isDone()) {
                 relay.turn(System.nanoTime());
-                wasTransferring |= client.isTransferring() && server.isTransferring();
+                wasTransferring |= client.isTransferring() && client.isTransferring(relay.address)
+                    && server.isTransferring();
+                assertFalse(client.isTransferring(client.address()));
             }
             assertArrayEquals(message, answer.join());
             assertTrue(wasTransferring);

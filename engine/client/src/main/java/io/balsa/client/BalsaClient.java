@@ -151,7 +151,8 @@ public final class BalsaClient implements AutoCloseable {
                                                             Duration timeout) {
         final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen = ask(query, question, reading, timeout);
         // Unlike thenApplyAsync, this passes a failure on by the pool as well.
-        return seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), futures);
+        return ClientRunner.<@Nullable A>cancelling(seen,
+            seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), futures));
     }
 
     private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> ask(Query<Q, ?> query, Q question,
@@ -171,7 +172,7 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Returns what the group has applied after a position, as {@link io.balsa.raft.RaftNode#feed} does;
      * {@link Feed#map} decodes the commands. While there is nothing new it waits, and after {@code timeout} the batch
-     * is empty. One member's {@link Feed.Gone} counts once all have said so, or no other has served in time.
+     * is empty. One member's {@link Feed.Gone} counts once all have said so, or the others stay silent.
      *
      * @param maxBytes how much of the log one batch covers, up to 1 MiB; a longer command comes alone
      * @throws RaftException when the ports refuse, or none has answered two seconds after {@code timeout}

@@ -36,9 +36,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ClientPort implements AutoCloseable {
     private final RequestLink link;
+    private final List<AdminDesk> admins;
 
-    private ClientPort(RequestLink link) {
+    private ClientPort(RequestLink link, List<AdminDesk> admins) {
         this.link = link;
+        this.admins = admins;
     }
 
     /**
@@ -116,6 +118,7 @@ public final class ClientPort implements AutoCloseable {
          * Starts to serve. The nodes stay the caller's to close.
          *
          * @throws IllegalArgumentException when the description cannot work
+         * @throws IllegalStateException    when a node is served with streams, and its machine has no sessions
          * @throws TransportException       when the address is in use, or the buffers find no room
          */
         public ClientPort start() {
@@ -123,7 +126,11 @@ public final class ClientPort implements AutoCloseable {
                 throw new IllegalArgumentException("port " + address + " would serve nothing; call serve(node) first");
             }
             final List<ServedGroup> groups = new ArrayList<>();
-            nodes.forEach((node, offers) -> groups.add(group(node, offers)));
+            final List<AdminDesk> admins = new ArrayList<>();
+            nodes.forEach((node, offers) -> {
+                groups.add(group(node, offers));
+                admins.add(AdminDesk.serve(groups.getLast(), AdministeredMember.of(node)));
+            });
             if (groups.stream().map(ServedGroup::name).distinct().count() < groups.size()) {
                 throw new IllegalArgumentException("port " + address + " would serve two groups of one name; name"
                     + " each with BalsaNode.cluster, or give each member its own port");
@@ -131,7 +138,7 @@ public final class ClientPort implements AutoCloseable {
             final Dispatcher dispatcher = new Dispatcher(groups);
             return new ClientPort(RequestLink.openForClients(address.host(), address.port(),
                 AeronConfig.defaultDirectoryBase(), keys,
-                (grant, request, reply) -> dispatcher.onRequest(grant, request, reply::send)));
+                (grant, request, reply) -> dispatcher.onRequest(grant, request, reply::send)), admins);
         }
 
         private ServedGroup group(RaftNode<?> node, Offers offers) {
@@ -144,7 +151,6 @@ public final class ClientPort implements AutoCloseable {
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);
             FeedDesk.serve(group, LocalMember.of(node));
-            AdminDesk.serve(group, AdministeredMember.of(node));
             return group;
         }
     }
@@ -158,5 +164,6 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         link.close();
+        admins.forEach(AdminDesk::closeBackups);
     }
 }

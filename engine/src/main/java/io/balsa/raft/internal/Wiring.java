@@ -313,6 +313,12 @@ public final class Wiring<R> {
         return streams.open();
     }
 
+    /** Returns how many commands a stream may have under way. Any thread. */
+    public int streamWindow() {
+        submissions(); // refuses a machine without sessions
+        return streams.window();
+    }
+
     Members newestMembers() {
         return (Members) configurations.newest();
     }

@@ -2,7 +2,9 @@ package io.balsa.client.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 import io.balsa.aeron.Endpoint;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one client without a thread: its queries, streams and feed. Its owner calls it from one thread at a time, and
  * calls {@link #doWork} after each other call, each answer and each command of a stream, and at {@link #dueNs}. Its
- * futures complete within those calls; they fail with a {@link RaftException}.
+ * futures complete within those calls; they fail with a {@link RaftException}. Cancelling one ends its request.
  */
 public final class ClientAgent {
     /** A request for the feed may take this much longer than the caller waits for entries. */
@@ -42,40 +44,47 @@ public final class ClientAgent {
     public CompletableFuture<LookOutcome.Seen<byte @Nullable []>> query(String name, byte[] question, Reading reading,
                                                                         long timeoutNs) {
         final byte[] body = QueryMessages.query(new QueryMessages.Asked(name, reading, question));
-        return requester.ask(PortOperation.QUERY, body, timeoutNs)
-            .thenApply(response -> new LookOutcome.Seen<>(response.result().index(),
-                QueryMessages.readResult(response.orElseThrow())));
+        final CompletableFuture<Response> asked = requester.ask(PortOperation.QUERY, body, timeoutNs);
+        return ClientRunner.cancelling(asked, asked.thenApply(response -> new LookOutcome.Seen<>(
+            response.result().index(), QueryMessages.readResult(response.orElseThrow()))));
     }
 
     /** Opens a session, and returns the stream that has it. The stream runs in {@link #doWork} until it has ended. */
     public <R extends @Nullable Object> CompletableFuture<StreamAgent<R>> openStream(Codec<R> replies, long timeoutNs) {
-        return requester.ask(PortOperation.OPEN_STREAM, new byte[0], timeoutNs).thenApply(response -> {
+        final CompletableFuture<Response> asked = requester.ask(PortOperation.OPEN_STREAM, new byte[0], timeoutNs);
+        return ClientRunner.cancelling(asked, asked.thenApply(response -> {
             final RemoteStream<R> stream =
                 new RemoteStream<>(requester, replies, StreamMessages.readOpened(response.orElseThrow()));
             streams.add(stream);
             return stream.agent();
-        });
+        }));
     }
 
     /** Asks for the entries behind a position, again and again while there are none and time is left. */
+    @SuppressWarnings("FutureReturnValueIgnored") // cancelling cannot fail
     public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, long timeoutNs) {
         final CompletableFuture<Feed<byte[]>> feed = new CompletableFuture<>();
-        askFeed(feed, position, maxBytes, Math.clamp(timeoutNs, 0, Long.MAX_VALUE - FEED_GRACE_NS));
+        final AtomicReference<CompletableFuture<Response>> latest = new AtomicReference<>(new CompletableFuture<>());
+        askFeed(feed, latest, position, maxBytes, Math.clamp(timeoutNs, 0, Long.MAX_VALUE - FEED_GRACE_NS));
+        feed.whenComplete((answer, thrown) -> Objects.requireNonNull(latest.get()).cancel(false));
         return feed;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on
-    private void askFeed(CompletableFuture<Feed<byte[]>> feed, Feed.Position position, int maxBytes, long waitNs) {
+    private void askFeed(CompletableFuture<Feed<byte[]>> feed, AtomicReference<CompletableFuture<Response>> latest,
+                         Feed.Position position, int maxBytes, long waitNs) {
         final long startNs = timers.nowNs();
         final byte[] body = FeedMessages.request(new FeedMessages.Asked(position, maxBytes, waitNs));
-        requester.ask(PortOperation.FEED, body, waitNs + FEED_GRACE_NS).thenAccept(response -> {
+        final CompletableFuture<Response> asked = requester.ask(PortOperation.FEED, body, waitNs + FEED_GRACE_NS);
+        latest.set(asked);
+        asked.thenAccept(response -> {
             try {
                 final Feed<byte[]> answer = response.result().status() == Result.Status.GONE
                     ? new Feed.Gone<>(response.result().why()) : FeedMessages.readBatch(response.orElseThrow());
                 final long leftNs = waitNs - (timers.nowNs() - startNs);
                 if (answer instanceof Feed.Batch<byte[]> batch && batch.next().index() == position.index()
                     && leftNs > 0 && !feed.isDone()) {
-                    askFeed(feed, position, maxBytes, leftNs);
+                    askFeed(feed, latest, position, maxBytes, leftNs);
                 } else {
                     feed.complete(answer);
                 }

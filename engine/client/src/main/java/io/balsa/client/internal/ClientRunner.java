@@ -91,6 +91,14 @@ public final class ClientRunner implements AutoCloseable {
         }
     }
 
+    /** Returns {@code dependent}, whose cancellation cancels {@code source} from now on. */
+    @SuppressWarnings("FutureReturnValueIgnored") // cancelling cannot fail
+    public static <T extends @Nullable Object> CompletableFuture<T> cancelling(CompletableFuture<?> source,
+                                                                               CompletableFuture<T> dependent) {
+        dependent.whenComplete((value, thrown) -> source.cancel(false));
+        return dependent;
+    }
+
     /** Has the agent do its work, as after a new command of a stream. */
     public void wake() {
         if (wakes.getAndIncrement() == 0) {
@@ -167,8 +175,8 @@ public final class ClientRunner implements AutoCloseable {
         }
 
         @Override
-        public boolean isTransferring() {
-            return link.isTransferring();
+        public boolean isTransferring(Endpoint port) {
+            return link.isTransferring(port);
         }
     }
 }

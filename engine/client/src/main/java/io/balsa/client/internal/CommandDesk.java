@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.client.internal.StreamMessages.Reply;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
@@ -22,12 +24,16 @@ public final class CommandDesk<R extends @Nullable Object> {
     /** In election timeouts: an election and the repetition after it fit, and the client has asked others by then. */
     private static final int PATIENCE = 4;
     private static final String ENDS = ", which ends the stream: read the state, and open another";
+    private static final String BUSY = "too many commands are under way at its port";
 
     private final LocalMember<R> member;
     private final Codec<?> commands;
     private final Codec<R> replies;
     private final Duration timeout;
     private final int maxCommandBytes;
+    private final int window;
+    /** Leaves half of {@code maxPending} to the member's own callers. */
+    private final Quota underWay;
 
     private CommandDesk(LocalMember<R> member, Codec<?> commands, Codec<R> replies) {
         this.member = member;
@@ -35,6 +41,8 @@ public final class CommandDesk<R extends @Nullable Object> {
         this.replies = replies;
         timeout = member.config().electionTimeout().multipliedBy(PATIENCE);
         maxCommandBytes = member.config().maxCommandBytes() - ExactlyOnce.HEADER_BYTES;
+        window = member.streamWindow();
+        underWay = new Quota(Math.max(1, member.config().maxPending() / 2));
     }
 
     /** Offers streams for the group. A command reaches the log only if {@code commands} decodes it to a value. */
@@ -57,18 +65,28 @@ public final class CommandDesk<R extends @Nullable Object> {
                 ? "a stream needs a group of level 5: run this version on all members, then `member upgrade`"
                 : "it knows no leader"));
         }
-        return member.openSession(timeout).thenApply(outcome -> outcome instanceof SubmitOutcome.Applied<Long> opened
+        return underWay.left() <= 0 ? completedFuture(Result.elsewhere(BUSY))
+            : underWay.hold(1, () -> member.openSession(timeout)).thenApply(this::opened);
+    }
+
+    private Result opened(SubmitOutcome<Long> outcome) {
+        return outcome instanceof SubmitOutcome.Applied<Long> opened
             ? Result.done(opened.index(),
-                StreamMessages.opened(new StreamMessages.Opened(opened.reply(), maxCommandBytes)))
-            : Result.elsewhere("it opened no session: " + outcome));
+                StreamMessages.opened(new StreamMessages.Opened(opened.reply(), maxCommandBytes, window)))
+            : Result.elsewhere("it opened no session: " + outcome);
     }
 
     private CompletableFuture<Result> submit(PortRequest request) {
         final StreamMessages.Batch batch = StreamMessages.readBatch(request.body());
         batch.commands().forEach(this::check);
-        final CommandId first = batch.first();
-        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(batch.commands().size());
-        for (final byte[] command : batch.commands()) {
+        final int taken = (int) Math.min(batch.commands().size(), underWay.left()); // the client repeats the rest
+        return taken <= 0 ? completedFuture(Result.elsewhere(BUSY))
+            : underWay.hold(taken, () -> submit(batch.first(), batch.commands().subList(0, taken)));
+    }
+
+    private CompletableFuture<Result> submit(CommandId first, List<byte[]> batch) {
+        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(batch.size());
+        for (final byte[] command : batch) {
             final CommandId id =
                 new CommandId(first.session(), first.sequence() + outcomes.size(), first.firstUnanswered());
             final CompletableFuture<SubmitOutcome<R>> outcome = member.submitInOrder(id, command, timeout);
@@ -78,7 +96,15 @@ public final class CommandDesk<R extends @Nullable Object> {
             }
         }
         return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
-            .thenApply(all -> result(outcomes));
+            .thenCompose(all -> outcomes.stream()
+                .anyMatch(outcome -> isUnknown(outcome.resultNow(), SubmitOutcome.Cause.REPLY_GONE))
+                    ? resultAtAppliedIndex(outcomes) : completedFuture(result(outcomes, 0)));
+    }
+
+    /** An outcome without a reply names no index, and the client's later queries must see that command too. */
+    private CompletableFuture<Result> resultAtAppliedIndex(List<CompletableFuture<SubmitOutcome<R>>> outcomes) {
+        return member.look(() -> true, Reading.STALE).thenApply(look -> look instanceof LookOutcome.Seen<Boolean> seen
+            ? result(outcomes, seen.index()) : Result.elsewhere("it cannot read now: " + look));
     }
 
     /** In the log, a command that the state machine cannot read would stop every member. */
@@ -94,10 +120,10 @@ public final class CommandDesk<R extends @Nullable Object> {
         }
     }
 
-    private Result result(List<CompletableFuture<SubmitOutcome<R>>> outcomes) {
+    private Result result(List<CompletableFuture<SubmitOutcome<R>>> outcomes, long leastIndex) {
         final List<Reply> applied = new ArrayList<>(outcomes.size());
         int room = Result.MAX_BODY - StreamMessages.REPLIES_HEADER;
-        long index = 0;
+        long index = leastIndex;
         boolean expired = false;
         for (final CompletableFuture<SubmitOutcome<R>> future : outcomes) {
             final SubmitOutcome<R> outcome = future.resultNow();

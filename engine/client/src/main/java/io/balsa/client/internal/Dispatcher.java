@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -19,14 +18,20 @@ import io.balsa.raft.spi.RaftException;
 public final class Dispatcher {
     /** The requests under way have so many bytes at most, each counted with {@link #BYTES_BESIDE}. */
     private static final long MOST_BYTES = 32 << 20;
+    /** Administration and backups have so many each, so that other requests cannot lock them out. */
+    private static final long OWN_BYTES = 1 << 20;
     private static final int BYTES_BESIDE = 512;
 
     private final Map<String, ServedGroup> groups;
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final ServedGroup anyGroup;
+    private final Quota bytesOfUse = new Quota(MOST_BYTES);
+    private final Quota bytesOfAdmin = new Quota(OWN_BYTES);
+    private final Quota bytesOfBackups = new Quota(OWN_BYTES);
 
-    /** Serves groups whose names differ. */
+    /** Serves at least one group; their names differ. */
     public Dispatcher(Collection<ServedGroup> served) {
         groups = served.stream().collect(Collectors.toUnmodifiableMap(ServedGroup::name, Function.identity()));
+        anyGroup = served.iterator().next();
     }
 
     /**
@@ -44,27 +49,33 @@ public final class Dispatcher {
             return;
         }
         final ServedGroup group = groups.get(request.group());
-        final ServedGroup.Offer offer = group == null ? null : group.offer(request.operation());
-        if (group == null) {
+        // All groups have the same operations. The right comes first, so that a key learns no names beyond its prefix.
+        final ServedGroup.Offer offer = (group == null ? anyGroup : group).offer(request.operation());
+        if (offer == null) {
+            reply.accept(PortAnswer.anonymous(Result.notHere("the port does not offer operation " + request.operation()
+                + " for group " + request.group() + "; run the client's version on the members")).encode());
+        } else if (!grant.allows(offer.operation().right(), request.group())) {
+            reply.accept(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
+                + offer.operation().right() + " on group " + request.group()
+                + "; add it in the members' file of client keys")).encode());
+        } else if (group == null) {
             reply.accept(PortAnswer.anonymous(Result.notHere("the port serves no group " + request.group()
                 + "; give the client the name that the members have in BalsaNode.cluster")).encode());
-        } else if (offer == null) {
-            reply.accept(PortAnswer.anonymous(Result.notHere("the port does not offer operation " + request.operation()
-                + " for group " + group.name() + "; run the client's version on the members")).encode());
-        } else if (!grant.allows(offer.operation().right(), group.name())) {
-            reply.accept(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
-                + offer.operation().right() + " on group " + group.name()
-                + "; add it in the members' file of client keys")).encode());
-        } else if (heldBytes.get() >= MOST_BYTES) {
+        } else if (quotaOf(offer).left() <= 0) {
             reply.accept(group.answer(Result.elsewhere("too many requests are under way at its port")).encode());
         } else {
-            final int held = BYTES_BESIDE + bytes.length;
-            heldBytes.addAndGet(held);
-            begin(group, offer.handler(), request).whenComplete((result, thrown) -> {
-                heldBytes.addAndGet(-held);
-                reply.accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode());
-            });
+            quotaOf(offer).hold(BYTES_BESIDE + bytes.length, () -> begin(group, offer.handler(), request))
+                .whenComplete((result, thrown) ->
+                    reply.accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode()));
         }
+    }
+
+    private Quota quotaOf(ServedGroup.Offer offer) {
+        return switch (offer.operation().right()) {
+            case QUERY, SUBMIT, FEED -> bytesOfUse;
+            case ADMIN -> bytesOfAdmin;
+            case BACKUP -> bytesOfBackups;
+        };
     }
 
     private static CompletableFuture<Result> begin(ServedGroup group, ServedGroup.Handler handler,
@@ -73,11 +84,7 @@ public final class Dispatcher {
         if (pinned != group.clusterId()) {
             return CompletableFuture.completedFuture(Result.ofOtherCluster(group.name(), group.clusterId(), pinned));
         }
-        try {
-            return handler.handle(request);
-        } catch (RuntimeException | Error e) { // a codec may overflow the stack, or allocate what the bytes announce
-            return CompletableFuture.failedFuture(e);
-        }
+        return handler.handle(request);
     }
 
     private static Result fitting(Result result) {

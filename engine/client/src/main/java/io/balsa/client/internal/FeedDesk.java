@@ -3,7 +3,6 @@ package io.balsa.client.internal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.raft.Feed;
 import io.balsa.raft.spi.RaftException;
@@ -18,7 +17,7 @@ public final class FeedDesk {
     private static final int MOST_REQUESTS = 1024;
 
     private final LocalMember<?> member;
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final Quota underWay = new Quota(MOST_REQUESTS);
 
     private FeedDesk(LocalMember<?> member) {
         this.member = member;
@@ -31,17 +30,15 @@ public final class FeedDesk {
 
     private CompletableFuture<Result> handle(PortRequest request) {
         final FeedMessages.Asked asked = FeedMessages.readRequest(request.body());
-        if (underWay.get() >= MOST_REQUESTS) {
+        if (underWay.left() <= 0) {
             return CompletableFuture.completedFuture(Result.elsewhere(MOST_REQUESTS + " consumers wait at its port"));
         }
-        final int share = Math.min(MOST_BYTES, SHARED_BYTES / underWay.incrementAndGet());
+        final int share = (int) Math.min(MOST_BYTES, SHARED_BYTES / (underWay.held() + 1));
         final int maxBytes = Math.min(asked.maxBytes(), share);
         // The client takes a member for lost after an election timeout of silence.
         final long waitNs = Math.min(asked.waitNs(), member.config().electionTimeout().toNanos() / 2);
-        return member.feed(asked.position(), maxBytes, Duration.ofNanos(waitNs)).handle((feed, thrown) -> {
-            underWay.decrementAndGet();
-            return result(feed, thrown);
-        });
+        return underWay.hold(1, () -> member.feed(asked.position(), maxBytes, Duration.ofNanos(waitNs)))
+            .handle(this::result);
     }
 
     private Result result(@Nullable Feed<byte[]> feed, @Nullable Throwable thrown) {

@@ -28,6 +28,9 @@ public interface LocalMember<R extends @Nullable Object> {
     /** As {@link RaftNode#openSessionAsync}. */
     CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout);
 
+    /** As {@link RaftNode#streamWindow}. */
+    int streamWindow();
+
     /** As {@link RaftNode#submitInOrder}. */
     CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout);
 
@@ -55,6 +58,11 @@ public interface LocalMember<R extends @Nullable Object> {
             @Override
             public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
                 return node.openSessionAsync(timeout);
+            }
+
+            @Override
+            public int streamWindow() {
+                return node.streamWindow();
             }
 
             @Override

@@ -13,13 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers clients' queries at a member. Each request runs its function anew. */
 public final class QueryDesk {
+    /** The member's own reads wait behind so many functions at most. */
+    private static final int MOST_QUERIES = 4096;
+
     private final LocalMember<?> member;
+    /** Leaves most of {@code maxPending} to the member's own callers. */
+    private final Quota underWay;
     /** By name: decodes a question, and returns what runs between two commands. */
     private final Map<String, Function<byte[], Supplier<Result>>> queries = new HashMap<>();
 
     /** Offers queries for the group. */
     public QueryDesk(ServedGroup group, LocalMember<?> member) {
         this.member = member;
+        underWay = new Quota(Math.clamp(member.config().maxPending() / 4, 1, MOST_QUERIES));
         group.on(PortOperation.QUERY, this::handle);
     }
 
@@ -58,7 +64,10 @@ public final class QueryDesk {
             return CompletableFuture.completedFuture(
                 Result.notHere("the port answers no query " + asked.name() + "; add it with ClientPort's answer"));
         }
-        return member.look(query.apply(asked.question()), asked.reading())
+        if (underWay.left() <= 0) {
+            return CompletableFuture.completedFuture(Result.elsewhere("too many queries are under way at its port"));
+        }
+        return underWay.hold(1, () -> member.look(query.apply(asked.question()), asked.reading()))
             .thenApply(outcome -> result(outcome, request.seenIndex()));
     }
 

@@ -43,7 +43,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
         this.requester = requester;
         this.replies = replies;
         session = opened.session();
-        agent = new StreamAgent<>(this, StreamAgent.WINDOW, opened.maxCommandBytes());
+        agent = new StreamAgent<>(this, Math.min(opened.window(), StreamAgent.WINDOW), opened.maxCommandBytes());
     }
 
     StreamAgent<R> agent() {

@@ -22,13 +22,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates.
  */
 public final class Requester {
-    private static final int MOST_CALLS = 1 << 16;
+    /** Batches go beyond this: a stream has few, and a refusal would end it. */
+    static final int MOST_CALLS = 1 << 16;
     /** So many attempts of one request may still be answered. */
     private static final int OPEN_ATTEMPTS = 32;
     /** A transfer prolongs one attempt by so many election timeouts at most. */
     private static final int MOST_WAITS = 100;
     /** A longer request may be late because the path is narrow. */
     private static final int SHORT_BYTES = 256 << 10;
+    /** A port of the wrong group proves little, so the others get this many further turns, of up to three timeouts. */
+    private static final int SILENCES_BESIDE_STRANGERS = 30;
 
     private final KnownPorts ports;
     private final String group;
@@ -87,7 +90,7 @@ public final class Requester {
         } else if (call.body.length > Result.MAX_BODY) {
             call.finish(call.asked, Result.refused("a request of " + call.body.length + " bytes is too long: at most "
                 + Result.MAX_BODY + " reach a port"));
-        } else if (calls.size() >= MOST_CALLS) {
+        } else if (calls.size() >= MOST_CALLS && !call.operation.equals(PortOperation.SUBMIT)) {
             call.finish(call.asked, Result.refused(MOST_CALLS + " requests of this client are under way; wait for"
                 + " their answers"));
         } else {
@@ -113,6 +116,10 @@ public final class Requester {
         private Endpoint asked;
         private long askedNs;
         private int waits;
+        /** The attempts since the last answer of any port. */
+        private int unanswered;
+        /** How often a port was silent and then another unable, since a member last said that it may serve later. */
+        private int silences;
         private @Nullable Response lastRefusal;
 
         Call(PortOperation operation, byte[] body, Optional<Endpoint> only, long timeoutNs) {
@@ -136,7 +143,7 @@ public final class Requester {
             }
             // The answer to a batch of commands is short, and its failover must not wait for other traffic.
             final boolean mayBeLong = body.length > SHORT_BYTES || !operation.equals(PortOperation.SUBMIT);
-            if (mayBeLong && wire.isTransferring() && ++waits <= MOST_WAITS) {
+            if (mayBeLong && wire.isTransferring(asked) && ++waits <= MOST_WAITS) {
                 failover.prolong(ports.electionTimeoutNs(), nowNs);
             }
             attempt(nowNs);
@@ -154,6 +161,7 @@ public final class Requester {
             asked = attempt.member();
             askedNs = nowNs;
             waits = 0;
+            unanswered++;
             if (attempts.size() == OPEN_ATTEMPTS) {
                 attempts.remove().run();
             }
@@ -172,6 +180,8 @@ public final class Requester {
             final Optional<Endpoint> leader =
                 answer.namesGroup() ? ports.onMember(member, answer, nowNs) : Optional.empty();
             final Result result = answer.result();
+            silences += unanswered > 1 ? 1 : 0;
+            unanswered = 0;
             switch (result.status()) {
                 case DONE -> {
                     seenIndex = Math.max(seenIndex, result.index());
@@ -183,7 +193,7 @@ public final class Requester {
                     if (lastRefusal == null || lastRefusal.result().status() != Result.Status.GONE) {
                         lastRefusal = new Response(member, result);
                     }
-                    if (only.isPresent() || unable.containsAll(ports.all())) {
+                    if (only.isPresent() || noneIsLeft(result.status())) {
                         giveUp();
                     } else {
                         goOn(attempt, Optional.empty(), nowNs);
@@ -191,12 +201,19 @@ public final class Requester {
                 }
                 case ELSEWHERE -> {
                     unable.remove(member);
+                    silences = 0;
                     if (lastRefusal == null || lastRefusal.member().equals(member) || unable.isEmpty()) {
                         lastRefusal = new Response(member, result);
                     }
                     goOn(attempt, only.isPresent() ? Optional.empty() : leader, nowNs);
                 }
             }
+        }
+
+        /** Counts turns instead of time, so that the client's own pause or lost network ends nothing. */
+        private boolean noneIsLeft(Result.Status refusal) {
+            return unable.containsAll(ports.all())
+                || silences >= ports.all().size() + (refusal == Result.Status.GONE ? 0 : SILENCES_BESIDE_STRANGERS);
         }
 
         /** Turns whatever comes from outside the client's group into a refusal. */

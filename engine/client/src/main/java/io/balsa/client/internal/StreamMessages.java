@@ -33,7 +33,7 @@ final class StreamMessages {
     }
 
     /** The session of a new stream, and the longest command that its member takes. */
-    record Opened(long session, int maxCommandBytes) {
+    record Opened(long session, int maxCommandBytes, int window) {
     }
 
     /** Commands with consecutive sequences, of which the first has this id. */
@@ -59,7 +59,7 @@ final class StreamMessages {
     static byte[] opened(Opened opened) {
         final byte[] bytes = new byte[FIELDS + SessionEncoder.BLOCK_LENGTH];
         new SessionEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
-            .session(opened.session).maxCommandBytes(opened.maxCommandBytes);
+            .session(opened.session).maxCommandBytes(opened.maxCommandBytes).window(opened.window);
         return bytes;
     }
 
@@ -68,7 +68,8 @@ final class StreamMessages {
         final SessionDecoder fields =
             new SessionDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
         MessageReader.require(fields.session() > 0, "session");
-        return new Opened(fields.session(), fields.maxCommandBytes());
+        MessageReader.require(fields.window() > 0, "window");
+        return new Opened(fields.session(), fields.maxCommandBytes(), fields.window());
     }
 
     static byte[] batch(Batch batch) {

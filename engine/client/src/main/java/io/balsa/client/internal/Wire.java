@@ -14,6 +14,6 @@ public interface Wire {
      */
     Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer);
 
-    /** Returns whether a long message is on its way, so that an answer may be late for that reason alone. */
-    boolean isTransferring();
+    /** Returns whether a long message is on its way to or from this port, so that its answers may be late. */
+    boolean isTransferring(Endpoint port);
 }

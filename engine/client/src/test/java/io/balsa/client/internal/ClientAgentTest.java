@@ -49,7 +49,7 @@ class ClientAgentTest {
     private final ScriptedMember b = start("b", CLUSTER);
     private final ScriptedMember c = start("c", CLUSTER);
     private final List<String> asked = new ArrayList<>();
-    private boolean transferring;
+    private String transferring = "";
     private ClientAgent agent = client("a", "b", "c");
 
     ClientAgentTest() {
@@ -77,8 +77,8 @@ class ClientAgentTest {
                 }
 
                 @Override
-                public boolean isTransferring() {
-                    return transferring;
+                public boolean isTransferring(Endpoint port) {
+                    return port.host().equals(transferring);
                 }
             }, schedule::now);
     }
@@ -167,8 +167,8 @@ class ClientAgentTest {
     @Test
     void aLongAnswerOnItsWayIsWaitedFor() {
         ports.remove("a");
-        transferring = true;
-        schedule.after(5 * TIMEOUT_NS - HOP_NS, () -> transferring = false);
+        transferring = "a";
+        schedule.after(5 * TIMEOUT_NS - HOP_NS, () -> transferring = "");
         query(Reading.ANYWHERE).join();
         assertEquals(List.of("a", "b"), asked);
         assertEquals(5 * TIMEOUT_NS + HOP_NS, schedule.now());
@@ -336,5 +336,77 @@ class ClientAgentTest {
         assertEquals(new Feed.Batch<>(List.of(), ahead), await(agent.feed(ahead, 100, TIMEOUT_NS)).join());
         assertEquals(TIMEOUT_NS, schedule.now());
         assertEquals(10, query(Reading.STALE).join().index());
+    }
+
+    @Test
+    void aTransferWithAnotherMemberDelaysNoFailover() {
+        ports.remove("a");
+        transferring = "b";
+        query(Reading.ANYWHERE).join();
+        assertEquals(TIMEOUT_NS + HOP_NS, schedule.now());
+    }
+
+    @Test
+    void aBurstOfQueriesEndsNoStream() {
+        final StreamAgent<String> stream = stream();
+        for (int i = 0; i < Requester.MOST_CALLS; i++) {
+            agent.query("echo", new byte[0], Reading.STALE, LONG_NS);
+        }
+        assertFails("are under way", agent.query("echo", new byte[0], Reading.STALE, LONG_NS));
+        assertEquals(new SubmitOutcome.Applied<>(101, "one"), await(submit(stream, "one")).join());
+    }
+
+    @Test
+    void aCancelledCallIsNotRepeated() {
+        ports.clear();
+        agent.query("echo", new byte[0], Reading.STALE, LONG_NS).cancel(false);
+        agent.openStream(Codec.STRING, LONG_NS).cancel(false);
+        agent.feed(Feed.Position.START, 100, LONG_NS).cancel(false);
+        schedule.after(2 * TIMEOUT_NS, agent::doWork);
+        while (schedule.now() < 2 * TIMEOUT_NS) {
+            schedule.runNext(2 * TIMEOUT_NS);
+        }
+        agent.doWork();
+        assertEquals(List.of("a", "a", "a"), asked);
+    }
+
+    @Test
+    void aStreamLearnsOfARestoreThoughOnePortIsSilent() {
+        final StreamAgent<String> stream = stream();
+        start("a", 6);
+        start("b", 6);
+        ports.remove("c");
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.STOPPED),
+            await(stream.submit(new byte[1], Duration.ofHours(1))).join());
+        assertTrue(stream.failure().orElseThrow().contains("has cluster id 6"));
+        assertTrue(schedule.now() > 30 * TIMEOUT_NS);
+    }
+
+    @Test
+    void oneSilentMemberDoesNotHoldGoneBackUntilTheTimeout() {
+        a.feeds = position -> completedFuture(new Feed.Gone<>("compacted"));
+        b.feeds = a.feeds;
+        ports.remove("c");
+        assertEquals(new Feed.Gone<>("compacted"), await(agent.feed(Feed.Position.START, 100, 5 * LONG_NS)).join());
+        assertTrue(schedule.now() < 12 * TIMEOUT_NS);
+    }
+
+    @Test
+    void aQuerySeesACommandWhoseReplyIsGone() {
+        final StreamAgent<String> stream = stream();
+        a.outcomes = (id, command) -> new SubmitOutcome.Unknown<>(Cause.REPLY_GONE);
+        a.index = 50;
+        c.index = 50;
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.REPLY_GONE), await(submit(stream, "one")).join());
+        ports.remove("a");
+        assertEquals(50, query(Reading.STALE).join().index());
+    }
+
+    @Test
+    void aStreamHasTheWindowThatItsMemberNames() {
+        ports.put("a", new ScriptedMember(CLUSTER, Codec.STRING, 2));
+        final StreamAgent<String> stream = stream();
+        assertFalse(submit(stream, "one").isDone() || submit(stream, "two").isDone());
+        assertEquals(new SubmitOutcome.Rejected<>(Reason.OVERLOADED), submit(stream, "three").resultNow());
     }
 }

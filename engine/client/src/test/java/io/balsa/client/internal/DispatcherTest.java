@@ -74,6 +74,31 @@ class DispatcherTest {
             assertFalse(member.ask(ClientGrant.WITHOUT_KEYS, request).isDone());
         }
         assertEquals(Result.Status.ELSEWHERE, ask(ClientGrant.WITHOUT_KEYS, request).status());
+        assertEquals(Result.Status.DONE,
+            ask(ClientGrant.WITHOUT_KEYS, request(ScriptedMember.ADMIN, new byte[0])).status());
+    }
+
+    @Test
+    void clientsLeaveRoomForTheMembersOwnCallers() {
+        member.readsHang = true;
+        member.commandsHang = true;
+        for (int i = 0; i < 4096; i++) {
+            assertFalse(member.ask(ClientGrant.WITHOUT_KEYS, QUERY).isDone());
+        }
+        assertEquals(Result.Status.ELSEWHERE, ask(ClientGrant.WITHOUT_KEYS, QUERY).status());
+        while (member.submitted.size() < member.config().maxPending() / 2) {
+            assertFalse(member.ask(ClientGrant.WITHOUT_KEYS, SUBMIT).isDone());
+        }
+        assertEquals(Result.Status.ELSEWHERE, ask(ClientGrant.WITHOUT_KEYS, SUBMIT).status());
+        assertEquals(Result.Status.ELSEWHERE, ask(ClientGrant.WITHOUT_KEYS, OPEN).status());
+    }
+
+    @Test
+    void aKeyCannotTellWhichGroupsExistBeyondItsPrefix() {
+        final ClientGrant grant = new ClientGrant("k", Set.of(Right.SUBMIT), "orders");
+        final byte[] unknown =
+            new PortRequest(PortOperation.OPEN_STREAM.number(), "other", OptionalLong.of(5), 9, new byte[0]).encode();
+        assertEquals(ask(grant, OPEN).why().replace("tally", "other"), ask(grant, unknown).why());
     }
 
     @Test

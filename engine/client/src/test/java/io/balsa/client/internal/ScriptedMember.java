@@ -18,6 +18,7 @@ import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.Reading;
+import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
@@ -26,6 +27,7 @@ import io.balsa.raft.spi.Levels;
 final class ScriptedMember implements LocalMember<String> {
     static final String GROUP = "tally";
     static final long TIMEOUT_NS = 300_000_000;
+    static final PortOperation ADMIN = new PortOperation(16, ClientGrant.Right.ADMIN);
 
     final List<CommandId> submitted = new ArrayList<>();
     final List<byte[]> commands = new ArrayList<>();
@@ -34,14 +36,21 @@ final class ScriptedMember implements LocalMember<String> {
     Leadership leadership = new Leadership(0, 1, 0, "", Levels.newest());
     long index = 10;
     boolean readsHang;
+    boolean commandsHang;
     BiFunction<CommandId, byte[], SubmitOutcome<String>> outcomes =
         (id, command) -> new SubmitOutcome.Applied<>(100 + id.sequence(), Codec.STRING.decode(command));
     Function<Feed.Position, CompletableFuture<Feed<byte[]>>> feeds =
         position -> completedFuture(new Feed.Batch<>(List.of(), position));
 
     private final Dispatcher dispatcher;
+    private final int window;
 
     ScriptedMember(long clusterId, Codec<?> check) {
+        this(clusterId, check, StreamAgent.WINDOW);
+    }
+
+    ScriptedMember(long clusterId, Codec<?> check, int window) {
+        this.window = window;
         final ServedGroup group =
             new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership, true);
         final QueryDesk queries = new QueryDesk(group, this);
@@ -49,6 +58,7 @@ final class ScriptedMember implements LocalMember<String> {
         queries.add("repeat", Codec.LONG, Codec.STRING, count -> "x".repeat(count.intValue()));
         CommandDesk.serve(group, this, check, Codec.STRING);
         FeedDesk.serve(group, this);
+        group.on(ADMIN, request -> completedFuture(Result.done(0, new byte[0])));
         dispatcher = new Dispatcher(List.of(group));
     }
 
@@ -90,10 +100,15 @@ final class ScriptedMember implements LocalMember<String> {
     }
 
     @Override
+    public int streamWindow() {
+        return window;
+    }
+
+    @Override
     public CompletableFuture<SubmitOutcome<String>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
         submitted.add(id);
         commands.add(command);
-        return completedFuture(outcomes.apply(id, command));
+        return commandsHang ? new CompletableFuture<>() : completedFuture(outcomes.apply(id, command));
     }
 
     @Override

@@ -42,7 +42,7 @@ record SimAdministered(SimProcess<?> process, Schedule schedule) implements Admi
     }
 
     @Override
-    public CompletableFuture<Optional<String>> handOver(int to) {
+    public CompletableFuture<Optional<String>> handOver(int to, long term) {
         return process.agent().handOver(to);
     }
 

@@ -99,7 +99,7 @@ public final class SimAdmins {
         }
 
         @Override
-        public boolean isTransferring() {
+        public boolean isTransferring(Endpoint port) {
             return false;
         }
 

@@ -90,7 +90,7 @@ final class SimPorts<R> {
             }
 
             @Override
-            public boolean isTransferring() {
+            public boolean isTransferring(Endpoint port) {
                 return false;
             }
         };
@@ -123,7 +123,11 @@ final class SimPorts<R> {
         final ServedGroup group = new ServedGroup(GROUP, process.status().clusterId(), Duration.ofNanos(timeoutNs),
             () -> withPort(member.leadership()), advertised);
         new QueryDesk(group, member).add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
-        CommandDesk.serve(group, member, BYTES, replies);
+        try {
+            CommandDesk.serve(group, member, BYTES, replies);
+        } catch (IllegalStateException noSessions) { // the plays of administration have a plain machine
+            CommandDesk.decline(group);
+        }
         FeedDesk.serve(group, member);
         AdminDesk.serve(group, new SimAdministered(process, world.schedule()));
         return new Dispatcher(List.of(group));
@@ -153,6 +157,11 @@ final class SimPorts<R> {
         @Override
         public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
             return agent.openSession(timeout);
+        }
+
+        @Override
+        public int streamWindow() {
+            return agent.streamWindow();
         }
 
         @Override

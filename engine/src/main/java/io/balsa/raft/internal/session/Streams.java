@@ -48,10 +48,14 @@ public final class Streams {
 
     /** Returns a new stream, which the loop runs until it has ended. Any thread. */
     public <R> StreamAgent<R> open() {
-        final StreamAgent<R> stream = new StreamAgent<>(new OwnRoute<>(),
-            Math.clamp(submissions.shareOfReplies(), 1, StreamAgent.WINDOW), maxCommandBytes);
+        final StreamAgent<R> stream = new StreamAgent<>(new OwnRoute<>(), window(), maxCommandBytes);
         opened.post(stream);
         return stream;
+    }
+
+    /** Returns how many commands a stream may have under way. Any thread. */
+    public int window() {
+        return Math.clamp(submissions.shareOfReplies(), 1, StreamAgent.WINDOW);
     }
 
     /** Runs each stream once; before {@link Submissions#doWork}. Returns how much was done. */

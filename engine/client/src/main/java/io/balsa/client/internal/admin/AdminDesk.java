@@ -13,7 +13,6 @@ import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
-import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
@@ -34,7 +33,7 @@ public final class AdminDesk {
     }
 
     /** Adds administration to what a port offers for this member's group. */
-    public static void serve(ServedGroup group, AdministeredMember member) {
+    public static AdminDesk serve(ServedGroup group, AdministeredMember member) {
         final AdminDesk desk = new AdminDesk(member);
         group.on(AdminOperations.STATUS, request -> desk.status())
             .on(AdminOperations.SURVEY, request -> desk.afterRead(Reading.LEADER, index -> member.aside(desk::survey)))
@@ -45,6 +44,12 @@ public final class AdminDesk {
             .on(AdminOperations.BACKUP_OPEN, job(desk.backups, desk::openBackup))
             .on(AdminOperations.BACKUP_CHUNK, desk::chunk)
             .on(AdminOperations.BACKUP_CLOSE, desk::closeBackup);
+        return desk;
+    }
+
+    /** Closes the snapshots that clients are fetching. */
+    public void closeBackups() {
+        downloads.closeAll();
     }
 
     private static ServedGroup.Handler job(Jobs jobs, Function<JobRequest, CompletableFuture<JobAnswer>> begin) {
@@ -99,7 +104,7 @@ public final class AdminDesk {
         if (!now.leads() || now.term() != request.fence().term()) {
             return completedFuture(NOT_LEADING);
         }
-        return member.handOver((int) request.number()).thenApply(failure -> failure
+        return member.handOver((int) request.number(), now.term()).thenApply(failure -> failure
             .map(why -> JobAnswer.because(Verdict.REFUSED, why)).orElseGet(() -> JobAnswer.done(0, Fields.NONE)));
     }
 
@@ -112,12 +117,9 @@ public final class AdminDesk {
     }
 
     private CompletableFuture<JobAnswer> openBackup(JobRequest request) {
-        return member.takeSnapshot().thenCompose(index -> member.aside(() -> {
-            final OpenSnapshot open =
-                member.openSnapshot().orElseThrow(() -> new RaftException("its snapshot is gone; ask again"));
-            downloads.add(request.job(), open);
-            return JobAnswer.done(open.snapshot().index(), BackupOffer.of(open).encode());
-        }));
+        return downloads.begin(request.job(), () -> member.takeSnapshot().thenCompose(index -> member.aside(
+            () -> member.openSnapshot().orElseThrow(() -> new RaftException("its snapshot is gone; ask again")))))
+            .thenApply(open -> JobAnswer.done(open.snapshot().index(), BackupOffer.of(open).encode()));
     }
 
     private CompletableFuture<Result> chunk(PortRequest request) {

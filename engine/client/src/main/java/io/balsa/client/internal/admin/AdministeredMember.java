@@ -30,8 +30,8 @@ public interface AdministeredMember {
 
     CompletableFuture<ChangeOutcome> change(WantedChange change, ChangeFence fence);
 
-    /** Takes a negative id for the member that has most of the log. */
-    CompletableFuture<Optional<String>> handOver(int to);
+    /** Takes a negative id for the member that has most of the log. Does nothing once the term is over. */
+    CompletableFuture<Optional<String>> handOver(int to, long term);
 
     CompletableFuture<Long> takeSnapshot();
 

@@ -3,11 +3,16 @@ package io.balsa.client.internal.admin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
 
 /** Holds the snapshots that clients fetch from one member, each as one open stream. Any thread. */
 final class Downloads {
@@ -19,6 +24,9 @@ final class Downloads {
 
     private final AdministeredMember member;
     private final Map<Long, Download> open = new HashMap<>();
+    /** The jobs whose snapshots are being taken. */
+    private final Set<Long> reserved = new HashSet<>();
+    private boolean isClosed;
 
     private static final class Download {
         private final OpenSnapshot snapshot;
@@ -44,11 +52,28 @@ final class Downloads {
         this.member = member;
     }
 
-    /** Takes a snapshot that is open, and closes it if there is no place for it. */
-    synchronized void add(long job, OpenSnapshot snapshot) {
-        if (open.size() == MOST || open.containsKey(job)) {
+    /** Has a snapshot taken and opened, unless there is no place for it. */
+    CompletableFuture<OpenSnapshot> begin(long job, Supplier<CompletableFuture<OpenSnapshot>> take) {
+        if (!reserve(job)) {
+            return CompletableFuture.failedFuture(
+                new RaftException(MOST + " clients fetch a backup of it already; ask again when one is done"));
+        }
+        return CompletableFuture.completedFuture(take).thenCompose(Supplier::get)
+            .whenComplete((snapshot, thrown) -> onTaken(job, thrown == null ? snapshot : null));
+    }
+
+    private synchronized boolean reserve(long job) {
+        return open.size() + reserved.size() < MOST && !open.containsKey(job) && reserved.add(job);
+    }
+
+    private synchronized void onTaken(long job, @Nullable OpenSnapshot snapshot) {
+        reserved.remove(job);
+        if (snapshot == null) {
+            return;
+        }
+        if (isClosed) {
             snapshot.close();
-            throw new RaftException(MOST + " clients fetch a backup of it already; ask again when one is done");
+            return;
         }
         final Download download = new Download(snapshot);
         open.put(job, download);
@@ -77,8 +102,8 @@ final class Downloads {
         download.asked = true;
         if (download.chunk.state() == CompletableFuture.State.SUCCESS
             && place == download.chunkPlace + download.chunk.resultNow().length) {
+            download.chunk = member.aside(download::read); // first, since it throws when too much work waits
             download.chunkPlace = place;
-            download.chunk = member.aside(download::read);
         }
         return place == download.chunkPlace ? download.chunk
             : CompletableFuture.failedFuture(new RaftException("byte " + place + " is out of turn; begin again"));
@@ -89,10 +114,25 @@ final class Downloads {
     synchronized void close(long job) {
         final Download download = open.remove(job);
         if (download != null) {
-            download.chunk.whenComplete((bytes, thrown) -> member.aside(() -> {
-                download.snapshot.close(); // the last close of a deleted file frees its blocks, which takes time
-                return job;
-            }));
+            download.chunk.whenComplete((bytes, thrown) -> closeAside(download.snapshot));
+        }
+    }
+
+    /** Closes all snapshots, also those that are still being taken. */
+    synchronized void closeAll() {
+        isClosed = true;
+        List.copyOf(open.keySet()).forEach(this::close);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail
+    private void closeAside(OpenSnapshot snapshot) {
+        try {
+            member.aside(() -> {
+                snapshot.close(); // the last close of a deleted file frees its blocks, which takes time
+                return true;
+            });
+        } catch (RaftException tooMuchWaits) {
+            snapshot.close();
         }
     }
 }

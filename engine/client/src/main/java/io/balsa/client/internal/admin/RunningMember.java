@@ -60,8 +60,9 @@ final class RunningMember implements AdministeredMember {
     }
 
     @Override
-    public CompletableFuture<Optional<String>> handOver(int to) {
-        return aside(() -> node.handOver(to < 0 ? OptionalInt.empty() : OptionalInt.of(to), HAND_OVER));
+    public CompletableFuture<Optional<String>> handOver(int to, long term) {
+        return aside(() -> node.leadership().term() != term ? Optional.of("it has lost the lead")
+            : node.handOver(to < 0 ? OptionalInt.empty() : OptionalInt.of(to), HAND_OVER));
     }
 
     @Override
