@@ -231,6 +231,11 @@ public abstract class OnDiskContract<R> {
             public int read() throws IOException {
                 throw new IOException("the rest of the snapshot cannot be read");
             }
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                return read();
+            }
         };
         assertThrows(Exception.class, () -> machine
             .restore(new SequenceInputStream(new ByteArrayInputStream(whole, 0, whole.length / 2), unreadable)));
