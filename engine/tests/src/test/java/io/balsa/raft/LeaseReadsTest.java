@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -185,6 +186,45 @@ class LeaseReadsTest {
         assertThrows(IllegalArgumentException.class, () -> group.agent(1).setLease(Duration.ofNanos(1)));
         assertThrows(IllegalArgumentException.class, () -> group.agent(1).setPriorities(Map.of(1, 256)));
         assertThrows(IllegalArgumentException.class, () -> group.agent(1).setPriorities(Map.of(-1, 1)));
+    }
+
+    /** Returns a group in the term of its first leader, node 1, which cannot rise since node 3 is cut off. */
+    private static AgentGroup newGroupWithoutNode3() {
+        final AgentGroup fresh = new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0));
+        for (int id = 1; id <= 2; id++) {
+            fresh.restarts(id, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.newest()));
+        }
+        fresh.elect(1);
+        fresh.runsFor(200);
+        final CompletableFuture<ChangeOutcome> early = fresh.agent(1).setLease(LEASE);
+        fresh.runsFor(10);
+        assertInstanceOf(ChangeOutcome.Refused.class, early.resultNow(), "node 3 knows level 1 only");
+        fresh.network.cut(1, 3);
+        fresh.network.cut(2, 3);
+        fresh.restarts(3, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.newest()));
+        fresh.runsFor(700);
+        return fresh;
+    }
+
+    @Test
+    void changesOfANewGroupWaitForItsLevel() {
+        final AgentGroup fresh = newGroupWithoutNode3();
+        final List<CompletableFuture<ChangeOutcome>> changes = List.of(fresh.agent(1).setLease(LEASE),
+            fresh.agent(2).setPriorities(Map.of(1, 1)), fresh.agent(1).change(Change.remove(3)));
+        fresh.runsFor(200);
+        assertEquals(Levels.FIRST, fresh.agent(1).leadership().level());
+        assertTrue(changes.stream().noneMatch(CompletableFuture::isDone));
+        fresh.network.heal();
+        fresh.runsUntil(() -> changes.stream().allMatch(CompletableFuture::isDone), "the outcomes");
+        changes.forEach(change -> assertInstanceOf(ChangeOutcome.Done.class, change.resultNow()));
+    }
+
+    @Test
+    void aChangeIsRefusedIfAFounderStaysAway() {
+        final AgentGroup fresh = newGroupWithoutNode3();
+        final CompletableFuture<ChangeOutcome> lease = fresh.agent(1).setLease(LEASE);
+        fresh.runsUntil(lease::isDone, "an outcome");
+        assertTrue(refusal(lease).contains("on all nodes"));
     }
 
     @Test

@@ -40,6 +40,8 @@ public final class Changes {
     private static final ChangeOutcome STOPPING = new ChangeOutcome.Refused("this node is stopping; ask another");
     /** The turn of a change that was asked here: it waits for as long as its caller does. */
     private static final long ANY_TURN = 0;
+    /** For so many election timeouts a change waits for the last founders of a new group. */
+    private static final int FOUNDING_TIMEOUTS = 10;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -69,6 +71,8 @@ public final class Changes {
         private long ticket;
         /** What a remote sender saw; null for all other callers. */
         private ChangeFence fence;
+        /** Until when it waits for silent founders. */
+        private long foundedNs = Long.MAX_VALUE;
 
         private Asked(ChangeFields change, long turn) {
             this.change = change;
@@ -264,6 +268,9 @@ public final class Changes {
             write(one, registrar.at(upgrades.target()), nowNs);
             return;
         }
+        if (newest.level() == Levels.FIRST && awaitsRise(one, newest.voters(), nowNs)) {
+            return;
+        }
         if (one.change.isPolicy()) {
             refuseIf(newest.level() < Levels.LEADER_POLICY, ForwardedChanges.NEEDS_UPGRADE);
             final Members wanted = new Members(one.change.from(newest.membership()));
@@ -285,6 +292,13 @@ public final class Changes {
         }
         final Membership now = waits ? withLearnersAsBefore(newest.membership()) : newest.membership();
         write(one, new Members(one.change.from(now)), nowNs);
+    }
+
+    /** A new group leaves level 1 by itself once all founders answer, so its first changes are early and not wrong. */
+    private boolean awaitsRise(Asked one, int[] founders, long nowNs) {
+        one.foundedNs = Math.min(one.foundedNs, nowNs + FOUNDING_TIMEOUTS * electionTimeout.toNanos());
+        return upgrades.levelOfNewGroup(founders, nowNs) > Levels.FIRST
+            || (nowNs < one.foundedNs && upgrades.awaitsFounders(founders, nowNs));
     }
 
     /**

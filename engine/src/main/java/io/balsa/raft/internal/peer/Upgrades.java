@@ -46,7 +46,7 @@ public final class Upgrades {
     }
 
     /** Returns the level to which these founders, which are at level 1, rise by themselves now; 1 if they stay. */
-    int levelOfNewGroup(int[] founders, long nowNs) {
+    public int levelOfNewGroup(int[] founders, long nowNs) {
         int common = target();
         int recent = 0;
         for (final int founder : founders) {
@@ -60,6 +60,19 @@ public final class Upgrades {
         // A majority, since one member of an old group may have been wiped and started as a founder by mistake.
         final boolean isNew = writesOwnEntries && recent > founders.length / 2;
         return common > Levels.FIRST && (isNew || isJustFounded()) ? common : Levels.FIRST;
+    }
+
+    /** Returns whether these founders, which are at level 1, seem new and lack only an answer from some to rise. */
+    public boolean awaitsFounders(int[] founders, long nowNs) {
+        boolean isOneSilent = false;
+        for (final int founder : founders) {
+            final int level = levelOf(founder, nowNs);
+            if (level == Levels.FIRST) {
+                return false;
+            }
+            isOneSilent |= level == SILENT;
+        }
+        return isOneSilent && ((writesOwnEntries && isFounder) || isJustFounded());
     }
 
     /**
