@@ -252,7 +252,7 @@ public final class Wiring<R> {
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
                 callers.meters(), stages, leadership::get);
             streams = new Streams(config, submissions, leadership::get,
-                () -> looks.ask(() -> true, Reading.ANYWHERE, proposals));
+                () -> looks.ask(() -> true, Reading.ANYWHERE, proposals), this::isCaughtUp);
             applier.answerTo(submissions);
             forwarded.tellRefusalsTo(submissions::refused);
         } else {
@@ -283,6 +283,10 @@ public final class Wiring<R> {
             core::persistedIndex);
         handshakeTimers = new HandshakeTimers(core, configurations, links, outbox, trouble, addresses, transport,
             config.electionTimeout().toNanos());
+    }
+
+    private boolean isCaughtUp() {
+        return core.commitIndex() >= inbox.meters().leaderCommitIndex().orElse(Long.MAX_VALUE);
     }
 
     /** Names the receiver of events, before the first cycle. It is called on the loop. */

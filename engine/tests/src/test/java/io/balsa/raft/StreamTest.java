@@ -21,6 +21,7 @@ import io.balsa.raft.SubmitOutcome.Unknown;
 import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.Test;
 
 /** Streams at a follower, one situation a test. Node 1 leads at first; two sessions fit. */
@@ -202,6 +203,31 @@ class StreamTest {
         assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
         assertEquals(4, group.agent(3).leadership().level());
         assertAZeroTimeoutEndsNothing();
+    }
+
+    @Test
+    void aMemberThatWaitsLongForItsFirstSnapshotEndsNoStream() {
+        final AgentGroup slow = new AgentGroup(3, 4096, 1024, 1 << 20,
+            id -> ExactlyOnce.of(new Ledger(0), Codec.LONG), config -> config.withSnapshots(0, 0));
+        for (int id = 1; id <= 3; id++) {
+            slow.restarts(id, ExactlyOnce.of(new Ledger(0), Codec.LONG), MemoryStorage::foundedToday);
+        }
+        final RaftAgent<Long> leader = slow.elect(1);
+        slow.runsFor(2_000);
+        assertEquals(5, leader.leadership().level());
+        leader.takeSnapshot();
+        slow.runsUntil(() -> slow.log(1).firstIndex() > 2, "the log has lost its front");
+        slow.restarts(3, ExactlyOnce.of(new Ledger(0), Codec.LONG),
+            storage -> storage.wipedAs(Storage.Standing.FOLLOWER));
+        slow.offLoop(3).hold();
+        final CompletableFuture<SubmitOutcome<Long>> outcome =
+            slow.agent(3).stream().submitAsync(new byte[1], Duration.ofMinutes(10));
+        slow.runsFor(20 * leader.config().electionTimeout().toMillis());
+        assertTrue(slow.agent(3).leadership().hasLeader());
+        assertEquals(1, slow.agent(3).leadership().level());
+        slow.offLoop(3).release();
+        slow.runsUntil(outcome::isDone, "an outcome");
+        assertInstanceOf(SubmitOutcome.Applied.class, outcome.join());
     }
 
     @Test

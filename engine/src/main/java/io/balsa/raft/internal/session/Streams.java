@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
@@ -29,6 +30,7 @@ public final class Streams {
     private final Submissions submissions;
     private final Supplier<Leadership> leadership;
     private final Supplier<CompletableFuture<LookOutcome<Boolean>>> read;
+    private final BooleanSupplier isCaughtUp;
     private final long riseNs;
     private final int maxCommandBytes;
     private final Mailbox<StreamAgent<?>> opened = new Mailbox<>(stream -> stream.stop(STOPPED));
@@ -36,10 +38,14 @@ public final class Streams {
     private volatile boolean refusing;
     private long cycleNs;
 
-    /** @param read completes on the loop, as seen once this member has applied all that was committed before */
+    /**
+     * @param read       completes on the loop, as seen once this member has applied all that was committed before
+     * @param isCaughtUp whether this member has reached the commit index that its leader has told it
+     */
     public Streams(RaftConfig config, Submissions submissions, Supplier<Leadership> leadership,
-                   Supplier<CompletableFuture<LookOutcome<Boolean>>> read) {
+                   Supplier<CompletableFuture<LookOutcome<Boolean>>> read, BooleanSupplier isCaughtUp) {
         this.read = read;
+        this.isCaughtUp = isCaughtUp;
         riseNs = TIMEOUTS_TO_RISE * config.electionTimeout().toNanos();
         this.submissions = submissions;
         this.leadership = leadership;
@@ -118,9 +124,21 @@ public final class Streams {
                     return new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER); // the stream asks again
                 });
             }
-            risenNs = known.hasLeader() ? Math.min(risenNs, cycleNs + riseNs) : Long.MAX_VALUE;
-            return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(
-                hasRead || cycleNs >= risenNs ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER));
+            return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(hasRead || staysAtFirstLevel(known)
+                ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER));
+        }
+
+        /** A member that began with an empty directory knows the first level until it has caught up. */
+        private boolean staysAtFirstLevel(Leadership known) {
+            if (!known.hasLeader()) {
+                risenNs = Long.MAX_VALUE;
+                return false;
+            }
+            if (!isCaughtUp.getAsBoolean()) { // no reset: under load a follower lags again and again
+                return false;
+            }
+            risenNs = Math.min(risenNs, cycleNs + riseNs);
+            return cycleNs >= risenNs;
         }
 
         @Override
