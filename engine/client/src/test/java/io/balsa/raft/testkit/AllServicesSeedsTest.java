@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs all services of a group together under all the simulator's faults: streams at members and from remote clients,
  * remote queries, the feed, leases and priorities, changes of members and hand-overs. Every other seed keeps its state
- * on disk, and in two of sixteen entries count in memory.
+ * on disk, two of eight are told the time, and in two of sixteen entries count in memory.
  *
  * <p>{@code -Dseed=N} plays one seed and tells its last events. {@code -Dseeds=N} plays that many, from
  * {@code -Dseeds.first=N} on.
@@ -57,7 +57,9 @@ class AllServicesSeedsTest {
     }
 
     private static Simulation<Long> simulationOf(long seed) {
-        final Simulation<Long> all = Simulation.of(Registers::new, new Load()).withSessions(Codec.LONG).withReadings()
+        final boolean isTimed = seed % 8 == 2 || seed % 8 == 3;
+        final Simulation<Long> all = Simulation.<Long>of(isTimed ? TimedRegisters::new : Registers::new, new Load())
+            .withSessions(Codec.LONG).withReadings()
             .with(Feature.STREAMS, Feature.FEED, Feature.LEASES).withGroupSizes(1, 3, 3, 3, 3, 3, 3, 5)
             .withNewcomers(seed % 3 == 0 ? 2 : 1)
             .withDurability(seed % 16 < 2 ? Durability.MEMORY_QUORUM : Durability.FORCED)
@@ -76,8 +78,29 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    void aKillFromTheTimeOfFaultsSparesTheHealthyGroup() {
+        simulationOf(601).run(601);
+        simulationOf(1_823).run(1_823);
+    }
+
+    @Test
+    void aFavouriteThatHasLostItsVoteIsPassedOver() {
+        simulationOf(103_589).run(103_589);
+    }
+
+    @Test
+    void streamsMayPushAMembersSessionOutOfATightTable() {
+        simulationOf(103_724).run(103_724);
+    }
+
+    @Test
     void aWaitingChangeMayRemoveAMemberAfterTheFaults() {
         simulationOf(204_909).run(204_909);
+    }
+
+    @Test
+    void aLeaderThatRemovesItselfEndsItsStreams() {
+        simulationOf(1_000_167).run(1_000_167);
     }
 
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */

@@ -49,6 +49,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
     private final FeedSafety feeds;
     private final List<Client> clients;
     private boolean stopped;
+    /** Names the members once the group has recovered. */
+    private Supplier<List<SimNode<R>>> healthy = List::of;
 
     SimRemoteClients(SimCluster<R> cluster, SimStreams<R> streams, Codec<R> replies) {
         this.cluster = cluster;
@@ -113,6 +115,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
 
     @Override
     public void requireService(Supplier<List<SimNode<R>>> members) {
+        healthy = members;
         final boolean hasStreams = members.get().stream().flatMap(node -> node.process().stream())
             .anyMatch(process -> process.agent().leadership().level() >= Levels.ORDERED_COMMANDS);
         for (final Client client : clients) {
@@ -125,7 +128,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 () -> client.queries > queries);
             final long lastIndex = client.seenIndex();
             require("the feed", () -> client.feed(0), () -> client.position.index() >= lastIndex);
-            client.agent.end("the run is over");
+            client.agent.end(SimStreams.RUN_IS_OVER);
         }
     }
 
@@ -204,6 +207,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
 
         void query(Reading reading, long patienceNs) {
             final long seenBefore = seenIndex();
+            final long askedNs = world.schedule().now();
             final long floor = floorOf(reading);
             whenAnswered(agent.query(SimPorts.HASH, new byte[0], reading, patienceNs), () -> {}, seen -> {
                 if (seen.index() < seenBefore) {
@@ -211,8 +215,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                         + seen.index());
                 }
                 // The member may have served it at any time until now.
-                final boolean isWaived = reading.equals(Reading.LEASE) && cluster.leases().isPresent()
-                    && world.trueTime().hasJumpedWithin((PATIENCE + 2) * timeoutNs);
+                final boolean isWaived = reading.equals(Reading.LEASE)
+                    && cluster.leases().filter(it -> it.wasWaivedWithin(world.schedule().now() - askedNs)).isPresent();
                 if (seen.index() < floor && !isWaived) {
                     throw new Violation("stale read: a remote query by " + reading + " shows index " + seen.index()
                         + ", and " + floor + " was committed");
@@ -239,6 +243,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
             }
             isFeeding = true;
             final int maxBytes = stopped ? 1 << 20 : 1 << random.nextInt(22);
+            final List<SimNode<R>> reachable = healthy.get();
             whenAnswered(agent.feed(position, maxBytes, waitNs), () -> isFeeding = false, answer -> {
                 switch (answer) {
                     case Feed.Batch<byte[]> batch -> {
@@ -247,9 +252,19 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                         world.count(Milestone.REMOTE_FEED_ENTRY, batch.entries().size());
                         batch.entries().forEach(entry -> answeredIndex = Math.max(answeredIndex, entry.index()));
                     }
-                    case Feed.Gone<byte[]> gone -> position = Feed.Position.after(seenIndex());
+                    case Feed.Gone<byte[]> gone -> {
+                        reachable.forEach(node -> requireGoneAt(node, gone));
+                        position = Feed.Position.after(seenIndex());
+                    }
                 }
             });
+        }
+
+        private void requireGoneAt(SimNode<R> node, Feed.Gone<byte[]> gone) {
+            if (cluster.feeds().flatMap(all -> node.process().filter(it -> all.mustServe(it, position))).isPresent()) {
+                throw new Violation(
+                    "Feed: n" + node.id() + " has all after " + position + ", and a remote client says " + gone);
+            }
         }
 
         /** A request may run out of time, and nothing else may go wrong. */
@@ -260,7 +275,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 final Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
                 if (cause == null) {
                     check.accept(answer);
-                } else if (!String.valueOf(cause.getMessage()).matches("no (port|member) of .*|the run is over")) {
+                } else if (!String.valueOf(cause.getMessage()).matches("no (port|member) of .*")
+                    && !SimStreams.RUN_IS_OVER.equals(cause.getMessage())) {
                     throw new Violation("a remote request fails: " + cause, cause);
                 }
             }));

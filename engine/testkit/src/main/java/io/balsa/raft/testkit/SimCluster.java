@@ -40,6 +40,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final Optional<Operator<R>> operator;
     private final Optional<SimSessions<R>> sessions;
     private final Optional<SimLeases<R>> leases;
+    private final Optional<SimFeeds<R>> feeds;
     private final List<SimWorkload<R>> workloads = new ArrayList<>();
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
@@ -74,9 +75,13 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
                 workloads.add(source.open(this, streams, simulation.replies().orElseThrow()));
             }
         }
-        if (simulation.features().contains(Simulation.Feature.FEED)) {
-            workloads.add(new SimFeeds<>(world, plan, sessions.isPresent()));
-        }
+        this.feeds = simulation.features().contains(Simulation.Feature.FEED)
+            ? Optional.of(new SimFeeds<>(world, plan, sessions.isPresent())) : Optional.empty();
+        feeds.ifPresent(workloads::add);
+    }
+
+    Optional<SimFeeds<R>> feeds() {
+        return feeds;
     }
 
     /** Plays the seed. */

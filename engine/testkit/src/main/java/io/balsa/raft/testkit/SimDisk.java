@@ -336,7 +336,7 @@ public final class SimDisk implements CommittedLog.Disk {
     /**
      * What is left of the disk of a process that is down is prepared to be rebuilt from the peers.
      *
-     * @param withoutVotes term and vote are lost as well; else only the log is
+     * @param withoutVotes term and vote are lost as well; else only the log is, and a state on disk stays
      */
     void rebuild(boolean withoutVotes) {
         final boolean neverKnewVotes = standing == Storage.Standing.FOLLOWER || standing == Storage.Standing.VOTE_LOST;
@@ -398,6 +398,7 @@ public final class SimDisk implements CommittedLog.Disk {
     /** The disk of a process that is down becomes again what it was. */
     void putBack(Copy copy) {
         loseLog();
+        state.clear();
         for (long index = 1; index <= copy.log().lastIndex(); index++) {
             image.append(copy.log().get(index));
         }
@@ -414,12 +415,13 @@ public final class SimDisk implements CommittedLog.Disk {
         }
         image.clear();
         snapshots.clear();
-        state.clear();
         damaged = false;
         lacksState = false;
     }
 
+    /** The directory gets another identity, to which no state on disk belongs. */
     private void loseVotes() {
+        state.clear();
         currentTerm = 0;
         votedFor = VoteStore.NOBODY;
         boots = 0;

@@ -70,6 +70,11 @@ final class SimFeeds<R> implements SimWorkload<R> {
         consumer.ask(node, 1 << random.nextInt(21), timeout);
     }
 
+    /** Whether this process has all entries after a position, and the feed is known to reach back there. */
+    boolean mustServe(SimProcess<R> process, Feed.Position from) {
+        return from.index() >= process.log().firstIndex() - 1 && from.index() >= knownFrom;
+    }
+
     @Override
     public void stop() {
         stopped = true;
@@ -118,7 +123,7 @@ final class SimFeeds<R> implements SimWorkload<R> {
                     yield batch.next();
                 }
                 case Feed.Gone<byte[]> gone -> {
-                    if (from.index() >= process.log().firstIndex() - 1 && from.index() >= knownFrom) {
+                    if (mustServe(process, from)) {
                         throw new Violation("Feed: n" + node + " has all after " + from + ", and says " + gone);
                     }
                     world.count(Milestone.FEED_GONE, 1);

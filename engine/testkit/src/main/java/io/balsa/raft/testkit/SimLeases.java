@@ -126,7 +126,12 @@ final class SimLeases<R> {
 
     /** Whether a lease may rest on a promise that a jump of a clock has cut short. */
     boolean isWaived() {
-        return world.trueTime().hasJumpedWithin((long) (timeoutNs / SLOWEST));
+        return wasWaivedWithin(0);
+    }
+
+    /** Whether {@link #isWaived} has held at any moment of this last stretch of time. */
+    boolean wasWaivedWithin(long ns) {
+        return world.trueTime().hasJumpedWithin(ns + (long) (timeoutNs / SLOWEST));
     }
 
     boolean isHeldBy(SimNode<R> node) {

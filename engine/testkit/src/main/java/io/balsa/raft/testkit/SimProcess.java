@@ -39,6 +39,7 @@ final class SimProcess<R> implements StateMachine<R> {
     private long lastApplied;
     private long busyUntil;
     private long pausedUntil;
+    private boolean wasRemoved;
     /** The time that a paused cycle has read already; negative without one. */
     private long readNs = -1;
     private boolean wakeScheduled;
@@ -148,6 +149,11 @@ final class SimProcess<R> implements StateMachine<R> {
         return world.schedule().now() < pausedUntil;
     }
 
+    /** Whether it has ever said that it is removed. A server that is added again takes that back. */
+    boolean wasRemoved() {
+        return wasRemoved || status.removed() || agent.status().removed();
+    }
+
     private void dutyCycle() {
         if (gone) {
             return;
@@ -158,9 +164,7 @@ final class SimProcess<R> implements StateMachine<R> {
         }
         final long callsBefore = killSwitch.calls();
         final long nowNs = readNs < 0 ? node.clock() : readNs;
-        if (readNs >= 0) {
-            world.trueTime().onPauseInCycle(node.clock() - readNs);
-        }
+        world.trueTime().beforeCycle(node.clock() - nowNs);
         readNs = -1;
         final boolean led = status.role() == Role.LEADER;
         final int work;
@@ -184,6 +188,8 @@ final class SimProcess<R> implements StateMachine<R> {
                 return;
             }
             throw new Violation("n" + node.id() + " stops: " + broken, broken);
+        } finally {
+            world.trueTime().afterCycle();
         }
         if (killSwitch.fired()) {
             throw new Violation("n" + node.id() + " swallowed the error that ends its process");
@@ -209,6 +215,7 @@ final class SimProcess<R> implements StateMachine<R> {
     private void observe() {
         final RaftStatus before = status;
         status = agent.status();
+        wasRemoved |= before.removed();
         progress.onStatus(status, log.memory());
         requireSnapshotBefore(log.firstIndex());
         final boolean hasLed = before.role() == Role.LEADER && status.role() == Role.LEADER

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.testkit.checks.Deciders;
 import io.balsa.raft.testkit.checks.StreamOrder;
 import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,6 +26,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * callers have given up.
  */
 final class SimStreams<R> implements SimWorkload<R> {
+    /** The reason with which a client from outside is ended. */
+    static final String RUN_IS_OVER = "the run is over";
+
     private static final int CLIENTS = 3;
     /** The longest that a caller waits, in election timeouts. */
     private static final int PATIENCE = 12;
@@ -78,6 +83,12 @@ final class SimStreams<R> implements SimWorkload<R> {
         if (random.nextInt(40) == 0 && client.isAwake()) {
             client.close();
         }
+    }
+
+    private boolean isUpgraded() {
+        final long lastIndex = world.committed().lastIndex();
+        final LogEntry configuration = lastIndex == 0 ? null : world.committed().get(lastIndex).configuration();
+        return configuration != null && Deciders.members(configuration).level() >= Levels.ORDERED_COMMANDS;
     }
 
     private Client atMember(SimNode<R> node) {
@@ -136,8 +147,11 @@ final class SimStreams<R> implements SimWorkload<R> {
         private final Optional<SimProcess<R>> home;
         private final StreamOrder.Stream taken = order.open();
         private final Milestone milestone;
+        private final long openedAtIndex = world.committed().lastIndex();
         private boolean closed;
         private long answeredIndex;
+        /** Whether the group had the level of streams before the first command; empty until then. */
+        private Optional<Boolean> wasUpgraded = Optional.empty();
 
         Client(CommandStream<byte[], R> stream, Optional<SimProcess<R>> home, Milestone milestone) {
             this.milestone = milestone;
@@ -146,8 +160,32 @@ final class SimStreams<R> implements SimWorkload<R> {
         }
 
         boolean isOpen() {
-            return !closed && stream.failure().isEmpty() && (home.isEmpty()
-                || world.nodes().stream().anyMatch(node -> node.process().equals(home)));
+            final boolean runs = home.isEmpty() || world.nodes().stream().anyMatch(node -> node.process().equals(home));
+            requireCauseOfFailure(!runs);
+            return !closed && stream.failure().isEmpty() && runs;
+        }
+
+        private void requireCauseOfFailure(boolean homeMayHaveStopped) {
+            final String why = stream.failure().orElse("");
+            // A roaming stream takes the word of any one member, also of one that lags.
+            final boolean mayBeBelowLevel = milestone == Milestone.ORDERED_ROAMING || !wasUpgraded.orElse(true);
+            final boolean isSound = why.isEmpty() || (why.contains("expired") && sessionsExpire)
+                || (why.contains("node has stopped") && homeMayHaveStopped)
+                || (why.contains("was removed") && home.filter(this::wasRemoved).isPresent())
+                || (why.contains("member upgrade") && mayBeBelowLevel)
+                || why.equals(RUN_IS_OVER);
+            if (!isSound) {
+                throw new Violation(taken + " has ended without cause: " + why);
+            }
+        }
+
+        /** A leader that has removed itself may append another change in that cycle, and its status then hides it. */
+        private boolean wasRemoved(SimProcess<R> process) {
+            final int id = process.status().nodeId();
+            return process.wasRemoved() || LongStream.rangeClosed(Math.max(1, openedAtIndex),
+                world.committed().lastIndex()).mapToObj(index -> world.committed().get(index).configuration())
+                .filter(Objects::nonNull)
+                .anyMatch(entry -> Deciders.members(entry).members().stream().noneMatch(member -> member.id() == id));
         }
 
         StreamOrder.Stream taken() {
@@ -176,6 +214,7 @@ final class SimStreams<R> implements SimWorkload<R> {
                 commands.outcomes().onRejected(0, content, "never sent");
                 return;
             }
+            wasUpgraded = wasUpgraded.or(() -> Optional.of(isUpgraded()));
             final CompletableFuture<SubmitOutcome<R>> outcome = stream.submitAsync(command, timeout);
             if (!outcome.isDone()) {
                 taken.onTaken(content);
@@ -189,6 +228,7 @@ final class SimStreams<R> implements SimWorkload<R> {
         }
 
         private void check(long content, SubmitOutcome<R> outcome) {
+            requireCauseOfFailure(home.isPresent()); // a node answers while it stops
             switch (outcome) {
                 case SubmitOutcome.Applied<R> applied -> {
                     order.onAcknowledged(content);

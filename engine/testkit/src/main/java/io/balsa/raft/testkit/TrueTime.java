@@ -21,14 +21,19 @@ final class TrueTime {
     private static final double ROUNDING_MS = 1.001;
 
     private final Schedule schedule;
-    /** When each entry was first appended, by {@link #passedMs}: its caller had asked before. */
-    private final Map<Long, Double> appendedMs = new HashMap<>();
+    private final Map<Long, Appended> appended = new HashMap<>();
     private long jumpedNs;
     private long jumpedAtNs;
     private long pausedNs;
+    /** The pause within the cycle that runs now. */
+    private long cyclePauseNs;
     private long checkedIndex;
     /** The running lifetime that has least to spare; null while no timer runs. */
     private Start tightest;
+
+    /** When an entry was first appended, by {@link #passedMs}, and for how long that cycle had paused before. */
+    private record Appended(double trueMs, double pauseMs) {
+    }
 
     private record Start(long index, long toldMs, double trueMs) {
         double gainMs() {
@@ -47,11 +52,16 @@ final class TrueTime {
     }
 
     /**
-     * A process has paused within a cycle. An agent stamps commands with its cycle's time, so from now on a lifetime
-     * may be short by that much.
+     * A cycle goes on after a pause of this length, mostly 0. An agent stamps commands with its cycle's time, so the
+     * lifetimes that begin before {@link #afterCycle} may be short by that much.
      */
-    void onPauseInCycle(long ns) {
-        pausedNs += ns;
+    void beforeCycle(long pauseNs) {
+        pausedNs += pauseNs;
+        cyclePauseNs = pauseNs;
+    }
+
+    void afterCycle() {
+        cyclePauseNs = 0;
     }
 
     boolean hasJumpedWithin(long ns) {
@@ -68,7 +78,7 @@ final class TrueTime {
     }
 
     void onAppend(LogEntry entry) {
-        appendedMs.putIfAbsent(entry.chain(), passedMs());
+        appended.putIfAbsent(entry.chain(), new Appended(passedMs(), cyclePauseNs / NS_PER_MS));
     }
 
     /**
@@ -82,11 +92,12 @@ final class TrueTime {
             return;
         }
         checkedIndex = entry.index();
-        final Start here = new Start(entry.index(), nowMs, appendedMs.get(entry.chain()));
+        final Appended when = appended.get(entry.chain());
+        final Start here = new Start(entry.index(), nowMs, when.trueMs() - when.pauseMs());
         if (!isMonotonic(entry)) {
             tightest = here; // the upgrade must leave what remains of a lifetime
         } else if (entry.kind() == RaftLog.TIME) {
-            requireNotEarly(here);
+            requireNotEarly(new Start(entry.index(), nowMs, when.trueMs()));
         } else if (tightest == null || here.gainMs() < tightest.gainMs()) {
             tightest = here;
         }
@@ -96,8 +107,7 @@ final class TrueTime {
     }
 
     private void requireNotEarly(Start end) {
-        final double slackMs = ROUNDING_MS + pausedNs / NS_PER_MS;
-        if (tightest != null && end.gainMs() > tightest.gainMs() + slackMs) {
+        if (tightest != null && end.gainMs() > tightest.gainMs() + ROUNDING_MS) {
             throw new Violation("Lease: a lifetime of " + (end.toldMs - tightest.toldMs) + " ms that began at index "
                 + tightest.index + " ends at index " + end.index + ", after " + (long) (end.trueMs - tightest.trueMs)
                 + " ms of true time");
