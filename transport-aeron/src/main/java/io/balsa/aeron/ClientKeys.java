@@ -113,7 +113,13 @@ public final class ClientKeys {
                 .orElseThrow(() -> new IllegalArgumentException(
                     where + ": the third word has an unknown right; choose from " + List.of(Right.values()))));
         }
-        return new ClientGrant(words.getFirst(), rights, words.size() == 4 ? words.get(3) : "");
+        final String prefix = words.size() == 4 ? words.get(3) : "";
+        if (prefix.contains(",") || prefix.contains("*")
+            || Arrays.stream(Right.values()).anyMatch(right -> right.toString().equals(prefix))) {
+            throw new IllegalArgumentException(where + ": the fourth word is a right, or has a ',' or '*'; join the"
+                + " rights by commas without spaces, and write the groups' prefix as plain text");
+        }
+        return new ClientGrant(words.getFirst(), rights, prefix);
     }
 
     private static void requireNew(@Nullable Integer formerLine, String what) {

@@ -57,6 +57,9 @@ final class ClientKeysTest {
         ONE                            | line 1: write NAME KEY RIGHTS [GROUP-PREFIX]
         a ONE query, submit            | line 1: write NAME KEY RIGHTS [GROUP-PREFIX]
         a ONE query b c                | line 1: write NAME KEY RIGHTS [GROUP-PREFIX]
+        a ONE query submit             | line 1: the fourth word is a right
+        a ONE query ,submit            | line 1: the fourth word is a right
+        a ONE query orders-*           | write the groups' prefix as plain text
         ONE a query                    | line 1: begin with a name
         a secret query                 | line 1: the second word is not one key of 32 bytes
         a query ONE                    | unknown right; choose from [query, submit, admin, backup, feed]

@@ -2,6 +2,7 @@ package io.balsa.cli.remote;
 
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 
 import io.balsa.cli.UsageException;
 import io.balsa.cli.group.Group;
@@ -22,12 +23,7 @@ record RemoteGroup(Admin admin, Duration timeout) implements Group {
     @Override
     public GroupMembers apply(Change change) {
         membersAfter(admin.change(change, timeout));
-        try {
-            return list();
-        } catch (AdminException e) {
-            throw new AdminException("the change is complete, but the members cannot be listed: " + e.getMessage(),
-                false);
-        }
+        return listAfter("change", this::list);
     }
 
     @Override
@@ -35,7 +31,17 @@ record RemoteGroup(Admin admin, Duration timeout) implements Group {
         admin.handOver(to, timeout).ifPresent(failure -> {
             throw new UsageException(failure);
         });
-        return list();
+        return listAfter("hand-over", this::list);
+    }
+
+    /** Lists the members after a step that has succeeded, which a failure of the listing must not hide. */
+    static GroupMembers listAfter(String step, Supplier<GroupMembers> list) {
+        try {
+            return list.get();
+        } catch (AdminException e) {
+            throw new AdminException("the " + step + " is complete, but the members cannot be listed: "
+                + e.getMessage(), false);
+        }
     }
 
     /** Returns the members after a change, or throws what gives the command its exit status. */
