@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
@@ -13,8 +14,8 @@ import io.balsa.raft.testkit.checks.Violation;
 /** Plays something under many seeds, on all processors: every run is a world of its own. */
 public final class ParallelSeeds<T> {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
-    /** A run takes seconds at most; one that takes this long hangs inside a node or a script. */
-    private static final long STUCK_NS = 120_000_000_000L;
+    /** A run that lasts for this many looks hangs. Looks are counted, since the process may have been suspended. */
+    private static final int MOST_LOOKS = 24;
 
     private final LongFunction<T> run;
     private final LongFunction<String> replay;
@@ -81,7 +82,7 @@ public final class ParallelSeeds<T> {
     /** Takes one seed after another. */
     private final class Worker extends Thread {
         private volatile long seed;
-        private volatile long seedStartNs = System.nanoTime();
+        private final AtomicInteger looks = new AtomicInteger();
 
         private Worker() {
             super("seeds");
@@ -91,7 +92,7 @@ public final class ParallelSeeds<T> {
         @Override
         public void run() {
             while (failure.get() == null) {
-                seedStartNs = System.nanoTime();
+                looks.set(0);
                 seed = next.getAndIncrement();
                 if (seed >= end) {
                     return;
@@ -105,7 +106,7 @@ public final class ParallelSeeds<T> {
         }
 
         private void requireMoving() {
-            if (isAlive() && System.nanoTime() - seedStartNs > STUCK_NS) {
+            if (isAlive() && looks.incrementAndGet() > MOST_LOOKS) {
                 final Violation stuck = new Violation("seed " + seed + " hangs; replay: " + replay.apply(seed));
                 stuck.setStackTrace(getStackTrace());
                 throw stuck;
