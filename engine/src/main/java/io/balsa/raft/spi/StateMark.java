@@ -57,9 +57,7 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
         final ByteBuffer in = ByteBuffer.wrap(bytes);
         final int end = bytes.length - Integer.BYTES;
         if (bytes.length < FIXED_BYTES || in.getInt(end) != checksum(bytes, end)) {
-            throw new LogCorruptException("the mark of the state on disk is damaged (" + bytes.length + " bytes): let"
-                + " open return exactly what checkpoint was given; if it does, delete the state, and start this node"
-                + " with BalsaNode.rebuild(true)");
+            throw damaged(bytes.length);
         }
         final int version = in.getInt();
         if (version != VERSION) {
@@ -72,10 +70,20 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
 
     private static Optional<Membership.Entry> members(ByteBuffer in) {
         final long index = in.getLong();
-        final byte[] members = new byte[in.getInt()];
+        final int length = in.getInt();
+        if (length < 0 || length > in.remaining() - Integer.BYTES) {
+            throw damaged(in.capacity());
+        }
+        final byte[] members = new byte[length];
         in.get(members);
         return members.length == 0 ? Optional.empty()
             : Optional.of(new Membership.Entry(index, Membership.decode(new UnsafeBuffer(members), 0, members.length)));
+    }
+
+    private static LogCorruptException damaged(int length) {
+        return new LogCorruptException("the mark of the state on disk is damaged (" + length + " bytes): let open"
+            + " return exactly what checkpoint was given; if it does, delete the state, and start this node with"
+            + " BalsaNode.rebuild(true)");
     }
 
     /** Returns the bytes that the machine stores. */

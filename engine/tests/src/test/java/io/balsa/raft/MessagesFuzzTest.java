@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import io.balsa.raft.core.SafetyViolation;
 import io.balsa.raft.core.TermRuns;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.peer.PartAssembly;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.RaftException;
@@ -129,7 +131,10 @@ class MessagesFuzzTest {
             final byte[] again = read.encode();
             assertEquals(read, Membership.decode(new UnsafeBuffer(again), 0, again.length));
             return true;
-        }).refusal(RaftException.class).allocates(64 << 10, 16).run(List.of(MEMBERS.encode()), 2_000);
+        }).refusal(RaftException.class).allocates(64 << 10, 16).run(List.of(MEMBERS.encode(),
+            new Membership(Levels.LEADER_POLICY, MEMBERS.members()).encode(),
+            new Membership(Levels.LEADER_POLICY, MEMBERS.members().stream()
+                .map(member -> member.withPriority(member.id())).toList(), Duration.ofMillis(200)).encode()), 6_000);
     }
 
     @Test

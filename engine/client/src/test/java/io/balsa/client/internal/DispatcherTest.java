@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -162,6 +163,8 @@ class DispatcherTest {
     @Tag("fuzz")
     void malformedAnswersAreRefused() {
         fuzz("answers", PortAnswer::decode, member.ask(ClientGrant.WITHOUT_KEYS, QUERY).resultNow());
+        fuzz("opened", StreamMessages::readOpened, StreamMessages.opened(new StreamMessages.Opened(7, 4096)));
+        fuzz("results", bytes -> Arrays.toString(QueryMessages.readResult(bytes)), QueryMessages.result(new byte[3]));
         fuzz("replies", StreamMessages::readReplies, StreamMessages.replies(
             new StreamMessages.Replies(List.of(new Reply(3, Reply.Kind.VALUE, new byte[5]), Reply.LOST), true)));
         fuzz("batches", FeedMessages::readBatch, FeedMessages.batch(new Feed.Batch<>(

@@ -304,17 +304,36 @@ final class SessionTable {
                 + NEWEST_VERSION);
         }
         final SessionTable table = new SessionTable();
-        table.limits = new SessionLimits(in.readInt(), in.readInt());
+        table.limits = readLimits(in);
         for (int sessionsLeft = in.readInt(); sessionsLeft > 0; sessionsLeft--) {
             final Session session = new Session(in.readLong(), in.readLong(), in.readLong(), in.readLong());
+            require(table.sessions.size() < table.limits.sessions(), "more sessions than its limit");
+            require(!table.sessions.containsKey(session.id) && !table.idByOpener.containsKey(session.opener),
+                "a session twice");
             table.add(session);
             for (int repliesLeft = in.readInt(); repliesLeft > 0; repliesLeft--) {
-                table.keep(session, new Reply(in.readLong(), in.readLong(), readBytes(in)));
+                final Reply reply = new Reply(in.readLong(), in.readLong(), readBytes(in));
+                require(table.replyCount < table.limits.replies(), "more replies than its limit");
+                require(session.reply(reply.sequence()) == null, "a reply twice");
+                table.keep(session, reply);
             }
         }
         table.skipped = ((version - VERSION) & WITH_FEED) != 0 ? SkippedCommands.read(in) : null;
         table.hasStreams = ((version - VERSION) & WITH_STREAMS) != 0;
         return table;
+    }
+
+    private static SessionLimits readLimits(DataInputStream in) throws IOException {
+        final int mostSessions = in.readInt();
+        final int mostReplies = in.readInt();
+        require(SessionLimits.areInRange(mostSessions, mostReplies), "limits that are out of range");
+        return new SessionLimits(mostSessions, mostReplies);
+    }
+
+    private static void require(boolean holds, String damage) throws IOException {
+        if (!holds) {
+            throw new IOException("its table of sessions has " + damage);
+        }
     }
 
     private static byte[] readBytes(DataInputStream in) throws IOException {
@@ -325,6 +344,7 @@ final class SessionTable {
         if (length == LOST_LENGTH) {
             return LOST;
         }
+        require(length >= 0, "a reply of negative length");
         final byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
             throw new EOFException("it ends within a reply");

@@ -23,6 +23,8 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.testkit.fuzz.Fuzzer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The messages of administration come back equal, and damaged ones are refused. */
@@ -75,6 +77,23 @@ class AdminMessagesTest {
             damage(new JobRequest(1, SURVEY.fence(), 2, change.encode()).encode(),
                 bytes -> WantedChange.decode(JobRequest.decode(bytes).change()));
         }
+    }
+
+    @Test
+    @Tag("fuzz")
+    void anyBytesAreReadOrRefused() {
+        fuzz("admin-survey", Survey::decode, List.of(SURVEY.encode()));
+        fuzz("admin-offer", BackupOffer::decode, List.of(OFFER.encode()));
+        fuzz("admin-answer", JobAnswer::decode, List.of(JobAnswer.PENDING.encode()));
+        fuzz("admin-request", bytes -> WantedChange.decode(JobRequest.decode(bytes).change()),
+            CHANGES.stream().map(change -> new JobRequest(1, SURVEY.fence(), 2, change.encode()).encode()).toList());
+    }
+
+    private static void fuzz(String name, Consumer<byte[]> reader, List<byte[]> samples) {
+        Fuzzer.of(name, input -> {
+            reader.accept(input);
+            return true;
+        }).refusal(RaftException.class).refusal(IllegalArgumentException.class).run(samples, 2_000);
     }
 
     /** Cuts the message at each byte, and changes each byte. */
