@@ -3,37 +3,69 @@ package io.balsa.node;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.raft.spi.RaftException;
 
-/** Finds free UDP ports for members on this host, below those that Linux gives to any socket by itself. */
+/**
+ * Finds free UDP ports for members on this host, below those that Linux gives to any socket by itself.
+ *
+ * <p>A member's ports are unbound until it starts, and while it is stopped. So a JVM claims a block of ports by binding
+ * the block's guard port, and hands out each pair of it once.
+ */
 final class LoopbackPorts {
     private static final String HOST = "127.0.0.1";
     private static final int LOWEST = 10_000;
-    private static final int PAIRS = 4_500;
-    /** Rises, so that a stopped member's ports stay its own within this JVM. */
-    private static final AtomicInteger NEXT_PAIR = new AtomicInteger(ThreadLocalRandom.current().nextInt(PAIRS));
+    private static final int BLOCK = 50;
+    private static final int BLOCKS = 180;
+    private static final int LOWEST_GUARD = LOWEST + BLOCKS * BLOCK;
+    /** A block is given up once this many later ones were claimed. */
+    private static final int HELD_BLOCKS = 8;
+
+    private static final Deque<DatagramSocket> GUARDS = new ArrayDeque<>();
+    private static int block = ThreadLocalRandom.current().nextInt(BLOCKS);
+    /** How many ports of the block are not to be had. */
+    private static int used = BLOCK;
 
     private LoopbackPorts() {
     }
 
     /** Returns addresses for members 0 to {@code count - 1}, each with a free next port. */
-    static Map<Integer, String> addresses(int count) {
+    static synchronized Map<Integer, String> addresses(int count) {
         final Map<Integer, String> addresses = new TreeMap<>();
-        for (int tried = 0; addresses.size() < count; tried++) {
-            if (tried == PAIRS) {
+        int blocksTried = 0;
+        while (addresses.size() < count) {
+            if (used < BLOCK) {
+                final int port = LOWEST + block * BLOCK + used;
+                used += 2;
+                if (isFree(port) && isFree(port + 1)) {
+                    addresses.put(addresses.size(), HOST + ":" + port);
+                }
+            } else if (blocksTried++ < BLOCKS) {
+                block = (block + 1) % BLOCKS;
+                used = claim(block) ? 0 : BLOCK;
+            } else {
                 throw new RaftException("no free UDP ports on " + HOST + "; check that the loopback interface is up");
-            }
-            final int port = LOWEST + 2 * Math.floorMod(NEXT_PAIR.getAndIncrement(), PAIRS);
-            if (isFree(port) && isFree(port + 1)) {
-                addresses.put(addresses.size(), HOST + ":" + port);
             }
         }
         return addresses;
+    }
+
+    /** Returns false if a JVM holds the block. */
+    private static boolean claim(int wanted) {
+        try {
+            GUARDS.addLast(new DatagramSocket(new InetSocketAddress(HOST, LOWEST_GUARD + wanted)));
+        } catch (IOException taken) {
+            return false;
+        }
+        if (GUARDS.size() > HELD_BLOCKS) {
+            GUARDS.removeFirst().close();
+        }
+        return true;
     }
 
     private static boolean isFree(int port) {
