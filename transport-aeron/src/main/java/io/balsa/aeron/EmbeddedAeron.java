@@ -282,6 +282,11 @@ final class EmbeddedAeron implements AutoCloseable {
             return address.isLoopbackAddress();
         }
 
+        /** How long a link keeps messages that their receiver does not take. */
+        default long giveUpNs() {
+            return LinkPeer.GIVE_UP_NS;
+        }
+
         /** Runs the allocation of a long log. */
         default void offLoop(Runnable task) {
             threads().start("buffers", task);

@@ -9,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** What goes to one other end of {@link RequestLink}: parts wait here until they are taken. Loop thread only. */
 final class LinkPeer {
     /** After this long the asker has asked again. */
-    private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);
+    static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);
     /** A frame goes whole into one message of Aeron's. */
     private static final int PART = BufferPlan.MAX_CONTROL_FRAME - LinkFrame.HEADER;
     /** What a waiting part takes on the heap beside its payload. */
@@ -18,15 +18,17 @@ final class LinkPeer {
     private final AddressLookup lookup;
     private final Outbound outbound;
     private final BufferPlan plan;
+    private final long giveUpNs;
     private final ArrayDeque<UnsafeBuffer> parts = new ArrayDeque<>();
     private long waitingSinceNs;
     private long undelivered;
     private long heldBytes;
 
-    LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan) {
+    LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan, long giveUpNs) {
         this.lookup = lookup;
         this.outbound = outbound;
         this.plan = plan;
+        this.giveUpNs = giveUpNs;
     }
 
     void add(long id, int kind, int ownPort, byte[] message, long nowNs) {
@@ -63,7 +65,7 @@ final class LinkPeer {
                 if (!outbound.isAnswered()) {
                     lookup.again(nowNs);
                 }
-                if (nowNs - waitingSinceNs > GIVE_UP_NS) {
+                if (nowNs - waitingSinceNs > giveUpNs) {
                     parts.clear();
                     heldBytes = 0;
                 }

@@ -59,6 +59,7 @@ public final class RequestLink implements AutoCloseable {
     private final BufferPlan plan;
     private final EmbeddedAeron aeron;
     private final AddressLookup.NameService names;
+    private final long giveUpNs;
     private final LinkStreams streams;
     private final Optional<KeyWatch> keys;
     private final Endpoint address;
@@ -80,12 +81,13 @@ public final class RequestLink implements AutoCloseable {
     private volatile Optional<String> failure = Optional.empty();
 
     private RequestLink(LinkDirectory directory, LinkRole role, BufferPlan plan, EmbeddedAeron aeron,
-                        InetSocketAddress own, AddressLookup.NameService names) {
+                        InetSocketAddress own, AddressLookup.NameService names, long giveUpNs) {
         this.directory = directory;
         this.role = role;
         this.plan = plan.leavingRoomFor(role.gates().overhead());
         this.aeron = aeron;
         this.names = names;
+        this.giveUpNs = giveUpNs;
         if (role.isPort()) {
             aeron.sockets().capConnections(role.limits().connections());
         }
@@ -148,8 +150,11 @@ public final class RequestLink implements AutoCloseable {
      * @throws TransportException when the buffers find no room
      */
     public static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key) {
-        final RequestLink link =
-            open(host, ANY_PORT, base, LinkRole.client(key), InetAddress::getByName, EmbeddedAeron.Tuning.NONE);
+        return openAsClient(host, base, key, EmbeddedAeron.Tuning.NONE);
+    }
+
+    static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key, EmbeddedAeron.Tuning tuning) {
+        final RequestLink link = open(host, ANY_PORT, base, LinkRole.client(key), InetAddress::getByName, tuning);
         link.aeron.sockets().flows.wantAtMost(ConnectionCap.LONGEST_TERM);
         return link;
     }
@@ -183,7 +188,7 @@ public final class RequestLink implements AutoCloseable {
                                     AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         final EmbeddedAeron aeron = directory.launch(plan, role.gates(), tuning);
         try {
-            final RequestLink link = new RequestLink(directory, role, plan, aeron, own, names);
+            final RequestLink link = new RequestLink(directory, role, plan, aeron, own, names, tuning.giveUpNs());
             link.thread.start();
             return link;
         } catch (RuntimeException | Error e) {
@@ -383,7 +388,7 @@ public final class RequestLink implements AutoCloseable {
     private LinkPeer peer(Route route) {
         return peers.computeIfAbsent(route, added -> new LinkPeer(
             new AddressLookup(added.whom, names, Optional.empty(), System.nanoTime()),
-            new Outbound(aeron, added.stream.id(), true, counters), plan));
+            new Outbound(aeron, added.stream.id(), true, counters), plan, giveUpNs));
     }
 
     private void expireQuestions(long nowNs) {

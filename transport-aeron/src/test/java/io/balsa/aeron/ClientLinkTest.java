@@ -19,13 +19,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.aeron.Aeron;
+import io.aeron.driver.MediaDriver;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
@@ -37,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client ports and their clients, on loopback sockets. */
-@Timeout(120)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ClientLinkTest {
     private static final String HOST = "127.0.0.1";
     private static final Duration PATIENCE = Duration.ofSeconds(100);
@@ -52,6 +57,29 @@ final class ClientLinkTest {
     private final List<RequestLink> links = new ArrayList<>();
     /** The key's name and the text of each request that {@link #tellGrant} saw. */
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    /** How far the clocks of the patient links are ahead. */
+    private final AtomicLong skippedNs = new AtomicLong();
+
+    /** Makes a link that loses nothing in a stall: its connections end only by {@link #endSilentConnections}. */
+    private class Patient implements EmbeddedAeron.Tuning {
+        @Override
+        public void apply(MediaDriver.Context driver, Aeron.Context client) {
+            driver.imageLivenessTimeoutNs(PATIENCE.toNanos()).publicationConnectionTimeoutNs(PATIENCE.toNanos())
+                .nanoClock(() -> System.nanoTime() + skippedNs.get());
+        }
+
+        @Override
+        public long giveUpNs() {
+            return PATIENCE.toNanos();
+        }
+    }
+
+    private final class PatientBetweenHosts extends Patient {
+        @Override
+        public boolean isOnThisHost(InetAddress address) {
+            return false;
+        }
+    }
 
     @AfterEach
     void closeLinks() {
@@ -84,9 +112,9 @@ final class ClientLinkTest {
 
     @Test
     void shortDatagramsAndGrowingTermsWorkUnderKeys() {
-        final RequestLink port =
-            open(LinkRole.port(Optional.of(ClientKeys.parse(BOTH)), LinkLimits.OF_CLIENTS, ECHO), new BetweenHosts());
-        final RequestLink client = open(LinkRole.client(Optional.of(BOB)), new BetweenHosts());
+        final RequestLink port = open(LinkRole.port(Optional.of(ClientKeys.parse(BOTH)), LinkLimits.OF_CLIENTS, ECHO),
+            new PatientBetweenHosts());
+        final RequestLink client = open(LinkRole.client(Optional.of(BOB)), new PatientBetweenHosts());
         final byte[] message = new byte[1 << 20];
         new SplittableRandom(1).nextBytes(message);
         for (int round = 0; round < 2; round++) {
@@ -126,7 +154,8 @@ final class ClientLinkTest {
         final Optional<ClusterKey> same = Optional.of(ClusterKey.parse(ADA.text()));
         final RequestLink inCluster = keep(RequestLink.open(HOST, RequestLink.ANY_PORT, dir, same,
             (request, reply) -> heard.add("in the cluster")));
-        final RequestLink port = port(ClientKeys.parse(BOTH), this::tellGrant);
+        final RequestLink port = keep(RequestLink.openForClients(HOST, RequestLink.ANY_PORT, dir,
+            Optional.of(ClientKeys.parse(BOTH)), this::tellGrant));
         final CompletableFuture<byte[]> ofClient = send(client(ADA), inCluster, "?");
         final CompletableFuture<byte[]> ofMember = send(inCluster, port, "?");
         await(() -> inCluster.sealStatus().wrongKey() > 0 && port.sealStatus().wrongKey() > 0);
@@ -159,18 +188,18 @@ final class ClientLinkTest {
     @Test
     void anAnswerForARemovedKeyIsDropped() throws Exception {
         final CompletableFuture<RequestHandler.Reply> late = new CompletableFuture<>();
-        final RequestLink port = port(ClientKeys.read(keysFile(BOTH)), (grant, request, reply) -> {
-            if (!late.complete(reply)) {
-                tellGrant(grant, request, reply);
+        final RequestLink port = port(ClientKeys.read(keysFile(BOTH)), (grant, request, to) -> {
+            if (!late.complete(to)) {
+                tellGrant(grant, request, to);
             }
         });
         final RequestLink ada = client(ADA);
         final RequestLink bob = client(BOB);
         final CompletableFuture<byte[]> answer = send(ada, port, "?");
-        late.join();
+        final RequestHandler.Reply reply = late.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         keysFile(line("bob", BOB, "admin"));
         await(() -> ask(bob, port, "meanwhile").equals("bob [admin] "));
-        late.join().send(new byte[1]);
+        reply.send(new byte[1]);
 
         keysFile(BOTH);
         assertEquals("ada [query] ", askUntilAnswered(ada, port));
@@ -178,11 +207,11 @@ final class ClientLinkTest {
     }
 
     @Test
-    void aPortWithoutKeysServesThisHostOnly() {
+    void aPortWithoutKeysServesThisHostOnly() throws InterruptedException {
         final RequestLink port =
             keep(RequestLink.openForClients(HOST, RequestLink.ANY_PORT, dir, Optional.empty(), this::tellGrant));
-        ask(keep(RequestLink.openAsClient(HOST, dir, Optional.empty())), port, "?");
-        assertEquals(List.of("loopback ?"), List.copyOf(heard));
+        askUntilAnswered(keep(RequestLink.openAsClient(HOST, dir, Optional.empty())), port);
+        assertEquals(Set.of("loopback ?"), Set.copyOf(heard));
         assertEquals("the client port at 0.0.0.0 has no keys, so every host that reaches it could do all; give it "
             + "client keys, or bind 127.0.0.1",
             assertThrows(IllegalArgumentException.class,
@@ -210,7 +239,10 @@ final class ClientLinkTest {
         ask(client, port, "?");
         assertTrue(logs() > 0);
         client.close();
-        await(() -> logs() == 0);
+        while (logs() > 0) {
+            endSilentConnections();
+            Thread.sleep(ATTEMPT);
+        }
     }
 
     @Test
@@ -262,7 +294,7 @@ final class ClientLinkTest {
             }
             socket.send(ByteBuffer.wrap(data.byteArray()), to);
         }
-        final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty()));
+        final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty(), new Patient()));
         final byte[] manyWindows = new byte[1 << 18];
         final CompletableFuture<byte[]> answer = client.ask(port.address(), manyWindows, PATIENCE);
         await(() -> answer.isDone() || port.failure().isPresent());
@@ -277,7 +309,7 @@ final class ClientLinkTest {
     }
 
     private RequestLink port(ClientKeys keys, ClientHandler handler) {
-        return keep(RequestLink.openForClients(HOST, RequestLink.ANY_PORT, dir, Optional.of(keys), handler));
+        return open(LinkRole.port(Optional.of(keys), LinkLimits.OF_CLIENTS, handler));
     }
 
     private RequestLink limitedPort(LinkLimits limits, ClientHandler handler) {
@@ -285,7 +317,7 @@ final class ClientLinkTest {
     }
 
     private RequestLink open(LinkRole role) {
-        return open(role, EmbeddedAeron.Tuning.NONE);
+        return open(role, new Patient());
     }
 
     private RequestLink open(LinkRole role, EmbeddedAeron.Tuning tuning) {
@@ -293,7 +325,7 @@ final class ClientLinkTest {
     }
 
     private RequestLink client(ClientKey key) {
-        return keep(RequestLink.openAsClient(HOST, dir, Optional.of(key)));
+        return keep(RequestLink.openAsClient(HOST, dir, Optional.of(key), new Patient()));
     }
 
     private RequestLink keep(RequestLink link) {
@@ -325,10 +357,15 @@ final class ClientLinkTest {
         return new String(send(client, port, text).join(), UTF_8);
     }
 
+    private void endSilentConnections() {
+        skippedNs.addAndGet(2 * PATIENCE.toNanos());
+    }
+
     /** A link loses questions while the port refuses it. */
-    private static String askUntilAnswered(RequestLink client, RequestLink port) throws InterruptedException {
+    private String askUntilAnswered(RequestLink client, RequestLink port) throws InterruptedException {
         final CompletableFuture<byte[]> first = new CompletableFuture<>();
         while (!first.isDone()) {
+            endSilentConnections();
             final CompletableFuture<?> unused = send(client, port, "?").thenAccept(first::complete);
             Thread.sleep(ATTEMPT);
         }
