@@ -2,9 +2,11 @@ package exchange;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.balsa.raft.testkit.FreePorts;
 
@@ -31,7 +33,11 @@ final class Members implements AutoCloseable {
             Exchange.class.getName(), "" + id, dir.resolve("member" + id).toString(), "" + firstPort));
         command.addAll(List.of(last));
         processes[id] = new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(dir.resolve("member" + id + ".log").toFile())).start();
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile())).start();
+    }
+
+    private Path log(int id) {
+        return dir.resolve("member" + id + ".log");
     }
 
     /** Sends SIGKILL, and waits for the end. */
@@ -48,8 +54,13 @@ final class Members implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
+        final int[] ended = IntStream.range(0, processes.length).filter(id -> !processes[id].isAlive()).toArray();
         killAll();
         Runtime.getRuntime().removeShutdownHook(atExit);
+        for (final int id : ended) {
+            System.out.printf("member %d had ended with status %d:%n%s", id, processes[id].exitValue(),
+                Files.readString(log(id)));
+        }
     }
 }

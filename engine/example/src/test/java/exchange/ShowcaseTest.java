@@ -2,6 +2,7 @@ package exchange;
 
 import static exchange.Trader.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class ShowcaseTest {
     private static final int ORDERS = 10_000;
 
     @Test
-    void ordersKeepTheirOrderWhileTheLeaderIsKilled(@TempDir Path dir) throws IOException {
+    void ordersKeepTheirOrderWhileTheLeaderIsKilled(@TempDir Path dir) throws IOException, InterruptedException {
         final Random random = new Random(1);
         final List<Command> orders = Stream.<Command>generate(() -> new OrderBook.Place(
             random.nextBoolean() ? Side.BUY : Side.SELL, random.nextInt(95, 106), random.nextInt(1, 10)))
@@ -57,9 +58,14 @@ class ShowcaseTest {
             System.out.printf("all %d receipts equal those of one local book: each order once, in order%n", ORDERS);
 
             members.start(leader);
-            try (BalsaClient direct =
-                BalsaClient.of(List.of(Exchange.address(members.firstPort + leader))).cluster("exchange").open()) {
-                assertEquals(expected.snapshot(), direct.query(Exchange.BOOK, "", Reading.ANYWHERE, TIMEOUT));
+            final String address = Exchange.address(members.firstPort + leader);
+            final long lastIndex = assertInstanceOf(SubmitOutcome.Applied.class, receipts.getLast().join()).index();
+            while (client.admin().status(address, TIMEOUT).appliedIndex() < lastIndex) {
+                Thread.sleep(10);
+            }
+            // A new client knows only this member, which answers a stale read from its own book.
+            try (BalsaClient direct = BalsaClient.of(List.of(address)).cluster("exchange").open()) {
+                assertEquals(expected.snapshot(), direct.query(Exchange.BOOK, "", Reading.STALE, TIMEOUT));
             }
             System.out.printf("member %d is back, and answers with the same %d open orders%n", leader,
                 expected.snapshot().orders().size());

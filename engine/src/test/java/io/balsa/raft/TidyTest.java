@@ -40,7 +40,10 @@ final class TidyTest {
     private static final String SPI = "io.balsa.raft.spi..";
     private static final String API = "io.balsa.raft";
     private static final String INTERNAL = API + ".internal";
-    /** From the bottom up. The API's values lie below the runtime, its facades above all. */
+    /**
+     * From the bottom up. The API's values lie below the runtime, its facades above all. Only the reckoning of time
+     * lies below the values, since an entry of the feed tells a machine its time.
+     */
     private static final List<String> LAYERS = List.of(API + ".spi", API + ".core", API + ".wire",
         INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer", INTERNAL + ".call",
         INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply", INTERNAL);

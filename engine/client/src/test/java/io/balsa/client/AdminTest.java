@@ -101,14 +101,17 @@ class AdminTest {
     }
 
     @Test
-    void changesReachTheGroup() {
+    void changesReachTheGroup() throws InterruptedException {
         try (BalsaClient client = open("admin")) {
             final Admin admin = client.admin();
             assertInstanceOf(ChangeOutcome.Done.class, admin.change(Change.upgrade(), TIMEOUT));
             final RaftStatus leader = admin.leaderStatus(TIMEOUT);
             final ChangeOutcome outcome = admin.setPriorities(Map.of(leader.nodeId(), 2), TIMEOUT);
-            assertEquals(node.raft().status().members().membership(),
-                assertInstanceOf(ChangeOutcome.Done.class, outcome).members());
+            final ChangeOutcome.Done done = assertInstanceOf(ChangeOutcome.Done.class, outcome);
+            while (node.raft().status().members().index() < done.index()) { // a status may be an earlier one
+                Thread.sleep(5);
+            }
+            assertEquals(node.raft().status().members().membership(), done.members());
             assertEquals(2, admin.status(address, TIMEOUT).members().membership().members().getFirst().priority());
             assertTrue(assertInstanceOf(ChangeOutcome.Refused.class, admin.change(Change.remove(0), TIMEOUT)).reason()
                 .contains("the only one that votes"));

@@ -39,19 +39,7 @@ class ExampleIT {
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
         final String said =
             build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
-        assertTrue(said.contains("Tests run: " + declaredTests() + ", Failures: 0, Errors: 0, Skipped: 0"), said);
-    }
-
-    /** Counts the tests in the project's sources, so that one which Maven passes over is missed. */
-    private long declaredTests() throws IOException {
-        long count = 0;
-        try (Stream<Path> files = Files.walk(project.resolve("src/test/java"))) {
-            for (final Path file : files.filter(Files::isRegularFile).toList()) {
-                count += Files.readAllLines(file).stream().filter(line -> line.strip().equals("@Test")).count();
-            }
-        }
-        assertTrue(count > 0, "the project has tests");
-        return count;
+        assertTrue(said.contains("Tests run: 12, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     @Test

@@ -79,6 +79,8 @@ class SlowApplyTest {
     @Test
     @DisplayName("the feed keeps its timeouts while a call has lost the loop, and shows that command once it is back")
     void theFeedWaitsForTheCall() throws InterruptedException {
+        group.close();
+        group = new NodeGroup(1, ELECTION, HEARTBEAT); // nobody can depose this leader
         final int leader = group.leader();
         group.machine(leader).dwellOn(0);
         group.offer(leader, 0, 3);

@@ -3,6 +3,7 @@ package io.balsa.typed;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,6 +32,8 @@ import io.balsa.node.LocalGroup;
 import io.balsa.node.OpenNode;
 import io.balsa.node.Rescue;
 import io.balsa.node.Restore;
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StateMark;
@@ -140,6 +143,9 @@ class OnDiskNodesTest {
     /** Leaves a sum of 10, a log without its front and no snapshot. */
     private StateMark runsAlone() {
         try (TypedNode<Add, Long> node = TypedNode.start(member().bootstrap(true), new Sum(database))) {
+            node.read(() -> true, PATIENCE); // a change does not wait for the election
+            // At level 1 a mark names no members.
+            assertInstanceOf(ChangeOutcome.Done.class, node.raft().change(Change.upgrade(), PATIENCE));
             addTen(node);
             await(() -> node.raft().status().snapshots().firstIndex() > 5);
         }
@@ -208,6 +214,7 @@ class OnDiskNodesTest {
         final StateMark mark = runsAlone();
         Files.move(directory().resolve("log"), dir.resolve("lost"));
         try (TypedNode<Add, Long> node = TypedNode.start(member().rebuild(true), new Sum(database))) {
+            await(() -> node.raft().status().appliedIndex() >= mark.index());
             assertEquals(mark.index(), node.raft().status().appliedIndex());
         }
         assertEquals(Standing.REBUILDING, MmapStorage.identityOf(directory()).orElseThrow().standing());
@@ -251,7 +258,7 @@ class OnDiskNodesTest {
         final int[] starts = {0};
         try (LocalGroup<TypedNode<Add, Long>> group = LocalGroup.start(3, dir,
             member -> TypedNode.start(small(member), new Sum(databases.get(Math.min(starts[0]++, 2)))))) {
-            group.member(0).submit(new Add(0), PATIENCE);
+            group.member(0).enableFeed(PATIENCE).orElseThrow(); // waits for the level, which takes all founders
             group.stop(2);
             final long behind = group.member(0).raft().status().lastIndex() + 10;
             for (int i = 0; i < 30; i++) { // a member that is sent a snapshot may miss a reply
@@ -261,7 +268,7 @@ class OnDiskNodesTest {
                 .allMatch(id -> group.member(id).raft().status().snapshots().firstIndex() > behind));
             group.restart(2);
             await(() -> databases.get(2).get().sum() == 30);
-            assertTrue(group.member(2).raft().status().snapshots().installed() > 0);
+            await(() -> group.member(2).raft().status().snapshots().installed() > 0);
             await(() -> group.member(2).raft().status().snapshots().index() == 0
                 && SnapshotList.list(dir.resolve("node2")).isEmpty());
         }

@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -91,7 +92,10 @@ class OrderTest {
                 }
                 for (int handOvers = 0; handOvers < 3; handOvers++) {
                     submit(stream, 300);
-                    group.leader().raft().handOver(OptionalInt.empty(), Duration.ofSeconds(5));
+                    final long term = group.leader().raft().leadership().term();
+                    do {
+                        group.leader().raft().handOver(OptionalInt.empty(), Duration.ofSeconds(5));
+                    } while (group.leader().raft().leadership().term() <= term);
                 }
             }
             assertAnsweredInOrder();
@@ -134,8 +138,10 @@ class OrderTest {
             assertTrue(node.feed(before, 1 << 20, PATIENCE) instanceof Feed.Gone<Step>);
             final LookOutcome.Seen<Long> seen =
                 (LookOutcome.Seen<Long>) node.raft().look(counter::snapshot, Reading.STALE, PATIENCE);
-            node.submit(new Step(seen.value()), PATIENCE).orElseThrow();
-            assertEquals(List.of(new Feed.Command<>(seen.index() + 1, before.term(), new Step(1))),
+            final long index =
+                assertInstanceOf(SubmitOutcome.Applied.class, node.submit(new Step(seen.value()), PATIENCE)).index();
+            assertTrue(index > seen.index());
+            assertEquals(List.of(new Feed.Command<>(index, before.term(), new Step(1))),
                 ((Feed.Batch<Step>) node.feedAsync(Feed.Position.after(seen.index()), 1 << 20, PATIENCE).join())
                     .entries());
         }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.data.KvReply;
@@ -26,18 +27,23 @@ public final class GroupCalls {
     private final long firstPatienceNs;
     /** A group that has no leader for so long will hardly have one soon. */
     private final long leaderlessNs;
+    private final LongSupplier clockNs;
 
     public GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
-        this(nodes, timeout, connector, PATIENCE);
+        this(nodes, timeout, connector, PATIENCE, System::nanoTime);
     }
 
-    /** @param patience how long the first attempt waits for its answer */
-    GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector, Duration patience) {
+    /**
+     * @param patience how long the first attempt waits for its answer
+     * @param clockNs  measures the time without a leader; sockets and the timeout go by real time
+     */
+    GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector, Duration patience, LongSupplier clockNs) {
         this.nodes = nodes;
         this.timeout = timeout;
         this.connector = connector;
         this.firstPatienceNs = patience.toNanos();
         this.leaderlessNs = firstPatienceNs * 3 / 2;
+        this.clockNs = clockNs;
     }
 
     /**
@@ -57,7 +63,7 @@ public final class GroupCalls {
         private final List<byte[]> words;
         private final Class<? extends KvReply> expected;
         private final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        private long giveUpNs = Math.min(deadlineNs, System.nanoTime() + leaderlessNs);
+        private long giveUpNs = clockNs.getAsLong() + leaderlessNs;
         private long patienceNs = firstPatienceNs;
 
         Attempts(Route route, List<byte[]> words, boolean changes, Class<? extends KvReply> expected) {
@@ -69,7 +75,8 @@ public final class GroupCalls {
 
         @Override
         boolean hasTime() {
-            return System.nanoTime() - giveUpNs < 0 && !Thread.currentThread().isInterrupted();
+            return System.nanoTime() - deadlineNs < 0 && clockNs.getAsLong() - giveUpNs < 0
+                && !Thread.currentThread().isInterrupted();
         }
 
         @Override
@@ -98,7 +105,7 @@ public final class GroupCalls {
         }
 
         private void keepTrying() {
-            giveUpNs = Math.min(deadlineNs, System.nanoTime() + leaderlessNs);
+            giveUpNs = clockNs.getAsLong() + leaderlessNs;
         }
 
         @Override

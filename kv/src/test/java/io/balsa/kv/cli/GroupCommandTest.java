@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Handler;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientKeys;
@@ -54,6 +56,8 @@ final class GroupCommandTest {
         node = BalsaNode.of(0, Map.of(0, peer), dir.resolve("old")).cluster("orders").bootstrap(true)
             .start(new Registers());
         node.read(() -> true, PATIENCE);
+        // The console handler keeps the stream of its first use, so the node's warnings stay out of a command's lines.
+        final Handler[] unused = Logger.getLogger("").getHandlers();
         System.setOut(new PrintStream(out, true, UTF_8));
         System.setErr(new PrintStream(err, true, UTF_8));
         assertEquals(ExitStatus.OK, run("keygen operator @operator --keys @keys --rights admin,backup --prefix ord"));

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
@@ -20,20 +21,24 @@ import org.junit.jupiter.api.Timeout;
 class GroupCallsTest {
     private static final byte[] OK = "+OK\r\n".getBytes(US_ASCII);
     private static final int SILENT_ATTEMPTS = 2;
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /** Only silent attempts take time, and together more than a group may be without a leader. */
+    private final AtomicLong clockNs = new AtomicLong();
 
     @Test
     void aNodeThatIsSlowToAnswerIsAskedForAsLongAsTheCallerWaits() throws IOException {
         try (ServerSocket port = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             Thread.ofPlatform().daemon().start(() -> answerLate(port));
             final GroupCalls calls = new GroupCalls(List.of(new HostPort("127.0.0.1", port.getLocalPort())),
-                Duration.ofMinutes(1), Connector.PLAIN, Duration.ofSeconds(1));
+                Duration.ofMinutes(1), Connector.PLAIN, PATIENCE, clockNs::get);
 
             assertEquals(KvReply.Ok.OK, calls.ask(List.of("WORK".getBytes(US_ASCII)), true, KvReply.Ok.class));
         }
     }
 
     /** Greets every connection, and leaves the first requests unanswered until their senders hang up. */
-    private static void answerLate(ServerSocket port) {
+    private void answerLate(ServerSocket port) {
         int requests = 0;
         while (!port.isClosed()) {
             try (Socket client = port.accept()) {
@@ -41,6 +46,8 @@ class GroupCallsTest {
                 for (int length; (length = client.getInputStream().read(bytes)) > 0;) {
                     if (!new String(bytes, 0, length, US_ASCII).contains("WORK") || ++requests > SILENT_ATTEMPTS) {
                         client.getOutputStream().write(OK);
+                    } else {
+                        clockNs.addAndGet(PATIENCE.toNanos());
                     }
                 }
             } catch (IOException hungUp) {

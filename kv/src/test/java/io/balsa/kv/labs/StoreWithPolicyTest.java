@@ -1,6 +1,7 @@
 package io.balsa.kv.labs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import io.balsa.kv.KvGroup;
 import io.balsa.kv.RealStore;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.Reading;
@@ -58,9 +60,11 @@ class StoreWithPolicyTest {
         return MmapStorage.open(dir(id), new MmapConfig(4 << 20, 1 << 20));
     }
 
-    /** A change is refused until the group has risen to its level, and an election can leave it unknown. */
+    /** A change is refused while members are silent, and an election can leave it unknown. */
     private static void untilDone(Supplier<ChangeOutcome> change) throws InterruptedException {
-        while (!(change.get() instanceof ChangeOutcome.Done)) {
+        final long deadlineNs = System.nanoTime() + 2 * PATIENCE.toNanos();
+        for (ChangeOutcome outcome = change.get(); !(outcome instanceof ChangeOutcome.Done); outcome = change.get()) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, outcome::toString);
             Thread.sleep(20);
         }
     }
@@ -68,6 +72,7 @@ class StoreWithPolicyTest {
     @Test
     void clientsFollowTheLeaderToTheFavouriteAndTakeABackup() throws InterruptedException {
         try (RealStore store = start(); KvClient client = store.client(0, 1, 2).reads(Reading.LEASE)) {
+            untilDone(() -> store.raft(0).change(Change.upgrade(), PATIENCE));
             untilDone(() -> store.raft(0).setLease(Duration.ofMillis(250), PATIENCE));
             final int favourite = store.raft(0).leadership().leads() ? 1 : 0;
             untilDone(() -> store.raft(0).setPriorities(Map.of(favourite, 2), PATIENCE));
