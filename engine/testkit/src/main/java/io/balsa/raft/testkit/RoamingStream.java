@@ -62,15 +62,18 @@ final class RoamingStream<R> implements StreamAgent.Route<R> {
         return ask(member -> member.submitInOrder(id, command, Duration.ofNanos(2 * timeoutNs)));
     }
 
-    private <T> CompletableFuture<SubmitOutcome<T>>
-        ask(Function<RaftAgent<R>, CompletableFuture<SubmitOutcome<T>>> call) {
+    private interface Call<R, T> {
+        CompletableFuture<SubmitOutcome<T>> at(RaftAgent<R> member);
+    }
+
+    private <T> CompletableFuture<SubmitOutcome<T>> ask(Call<R, T> call) {
         final CompletableFuture<SubmitOutcome<T>> answer = new CompletableFuture<>();
         final int asked = server;
         for (int copies = isUnlucky() ? 2 * random.nextInt(2) : 1; copies > 0; copies--) {
             world.schedule().after(delayNs(), () -> world.nodes().get(asked).process().filter(SimProcess::isAwake)
                 .ifPresent(process -> {
                     process.wake();
-                    final CompletableFuture<Void> unused = call.apply(process.agent()).thenAccept(outcome -> {
+                    final CompletableFuture<Void> unused = call.at(process.agent()).thenAccept(outcome -> {
                         if (!isUnlucky()) {
                             world.schedule().after(delayNs(), () -> tell(answer, outcome));
                         }
