@@ -2,6 +2,7 @@ package io.balsa.aeron;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 import io.aeron.driver.DataPacketDispatcher;
@@ -9,12 +10,15 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.balsa.aeron.internal.seal.Gate;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -65,6 +69,9 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
         if (length < DataHeaderFlyweight.HEADER_LENGTH) {
             return 0; // Aeron would read the rest of the header from the datagram before
         }
+        if (!framesFitATerm(buffer, length)) {
+            return 0; // Aeron's search for gaps would fail in each cycle, and so hold up all other connections
+        }
         final ReceiveFlow flow = sockets.flows.receiving(header.sessionId(), header.streamId());
         if (flow != null && !flow.isReady()) {
             return 0;
@@ -77,6 +84,18 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
             }
         }
         return taken;
+    }
+
+    private static boolean framesFitATerm(UnsafeBuffer datagram, int length) {
+        int offset = 0;
+        while (offset <= length - DataHeaderFlyweight.HEADER_LENGTH) {
+            final int frameLength = datagram.getInt(offset, ByteOrder.LITTLE_ENDIAN);
+            if (frameLength <= 0 || frameLength > LogBufferDescriptor.TERM_MAX_LENGTH) {
+                return frameLength == 0; // a heartbeat
+            }
+            offset += BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
+        }
+        return true;
     }
 
     @Override

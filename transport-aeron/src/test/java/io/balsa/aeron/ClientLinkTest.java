@@ -274,10 +274,10 @@ final class ClientLinkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 31, 1 << 20, Integer.MAX_VALUE})
+    @ValueSource(ints = {1, 31, 1 << 20, 1 << 30, Integer.MAX_VALUE, -64})
     void aFrameOfImpossibleLengthLeavesOtherClientsServed(int length) throws Exception {
-        final RequestLink port =
-            keep(RequestLink.openForClients(HOST, RequestLink.ANY_PORT, dir, Optional.empty(), this::tellGrant));
+        final RequestLink port = open(LinkRole.port(Optional.empty(), new LinkLimits(8, 1 << 20, 1 << 20, 1 << 20),
+            this::tellGrant));
         final int stream = LinkRole.client(Optional.empty()).stream();
         final SetupFlyweight setup = new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH));
         setup.sessionId(1).streamId(stream).termLength(BufferPlan.CONTROL_TERM).mtuLength(1024)
