@@ -62,6 +62,7 @@
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.4</junit.version>
     <surefire.version>3.6.1</surefire.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
     <pitest.version>1.30.0</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
@@ -88,6 +89,8 @@
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- emptied by the profiles of long runs, so no module may set it -->
     <test.jvm>-XX:+UseSerialGC ${test.compiler}</test.jvm>
+    <!-- the seconds that the JVM of a module's tests may take; 0 for no limit -->
+    <test.seconds>3600</test.seconds>
     <test.long>soak,labs,real,mutants,processes,spring,rocksdb</test.long>
     <test.excluded>slow,${test.long}</test.excluded>
     <!-- what the profile quick runs; a module whose tests take long narrows this -->
@@ -498,7 +501,7 @@
           <forkCount>${test.fork.count}</forkCount>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
-          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>${test.seconds}</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
           <statelessTestsetInfoReporter><disable>${test.brief}</disable></statelessTestsetInfoReporter>
           <systemPropertyVariables>
@@ -632,13 +635,19 @@
       </properties>
     </profile>
     <profile>
-      <!-- the fuzzers alone, with more inputs: -Pfuzz verify -Dfuzz.times=N -Dfuzz.seed=N -->
+      <!-- the fuzzers alone, under Jazzer and with more inputs: -Pfuzz verify -Dfuzz.seconds=N -Dfuzz.times=N -Dfuzz.seed=N -->
       <id>fuzz</id>
       <properties>
-        <test.jvm>-XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Dfuzz.times=${fuzz.times}</test.jvm>
+        <test.jvm>-XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Dfuzz.times=${fuzz.times} -Dfuzz.seconds=${fuzz.seconds} -Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
+        <!-- the fuzzers have a limit for each input instead -->
+        <test.seconds>0</test.seconds>
         <test.groups>fuzz</test.groups>
         <fuzz.times>100</fuzz.times>
+        <fuzz.seconds>30</fuzz.seconds>
       </properties>
+      <dependencies>
+        <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version><scope>test</scope></dependency>
+      </dependencies>
     </profile>
     <profile>
       <!-- the planted pitfalls that are not classic: -Pmutants verify -->

@@ -29,9 +29,10 @@ final class Campaign {
         this.mutator = mutator;
     }
 
-    void run(List<byte[]> samples, Map<String, byte[]> corpus, long count, Duration patience) {
+    /** Runs the samples, the corpus, the inputs that Jazzer has chosen, and {@code count} changed copies. */
+    void run(List<byte[]> samples, Map<String, byte[]> corpus, List<byte[]> guided, long count, Duration patience) {
         final FutureTask<Void> task = new FutureTask<>(() -> {
-            feed(samples, corpus, count);
+            feed(samples, corpus, guided, count);
             return null;
         });
         final Thread thread = Thread.ofPlatform().name("fuzzer").daemon().start(task);
@@ -63,7 +64,8 @@ final class Campaign {
         }
     }
 
-    private void feed(List<byte[]> samples, Map<String, byte[]> corpus, long count) throws Exception {
+    private void feed(List<byte[]> samples, Map<String, byte[]> corpus, List<byte[]> guided, long count)
+        throws Exception {
         for (int i = 0; i < samples.size(); i++) {
             if (judge("sample " + i, samples.get(i)) instanceof Oracle.Refused refused) {
                 throw new IllegalArgumentException("sample " + i + " is refused (" + refused.place() + ")");
@@ -76,12 +78,18 @@ final class Campaign {
             }
             pool.add(kept.getValue());
         }
+        for (final byte[] input : guided) {
+            explore("an input of Jazzer", input);
+        }
         for (long i = 0; i < count; i++) {
-            final byte[] input = mutator.next(i % 4 == 0 ? pool : samples); // valid inputs lead deepest
-            if (judge("a new input", input) instanceof Oracle.Refused refused && refusals.add(refused.place())) {
-                pool.add(input);
-                discoveries.put("refused-" + refused.place(), input);
-            }
+            explore("a new input", mutator.next(i % 4 == 0 ? pool : samples)); // valid inputs lead deepest
+        }
+    }
+
+    private void explore(String origin, byte[] input) throws Exception {
+        if (judge(origin, input) instanceof Oracle.Refused refused && refusals.add(refused.place())) {
+            pool.add(input);
+            discoveries.put("refused-" + refused.place(), input);
         }
     }
 

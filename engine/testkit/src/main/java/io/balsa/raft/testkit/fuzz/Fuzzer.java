@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.NullMarked;
  * <p>The inputs in the resource {@code fuzz/NAME.txt} run first. {@code -Dfuzz.seed=N} chooses other changes, and
  * {@code -Dfuzz.times=N} multiplies their number. Findings, and inputs that were refused in a new way, are written to
  * {@code target/fuzz/NAME.txt} in the format of the resource.
+ *
+ * <p>With {@code -Dfuzz.seconds=N} and {@code com.code-intelligence:jazzer} on the class path, Jazzer first searches
+ * for that long, guided by coverage. It runs the calling JUnit test once more in a JVM of its own.
  */
 @NullMarked
 public final class Fuzzer {
@@ -105,9 +109,17 @@ public final class Fuzzer {
             throw new IllegalArgumentException("fuzzer " + name + " has no samples: give it a valid input");
         }
         final long seed = Long.getLong("fuzz.seed", 1);
-        final Campaign campaign = new Campaign(new Oracle(fixture, isRefusal, fixedBytes, bytesPerByte),
-            new Mutator(seed, words));
-        campaign.run(samples, Corpus.read(name), count * Long.getLong("fuzz.times", 1), patience);
+        final Oracle oracle = new Oracle(fixture, isRefusal, fixedBytes, bytesPerByte);
+        if (JazzerTarget.isActive()) {
+            JazzerTarget.offer(name, oracle);
+            return;
+        }
+        final Map<String, byte[]> corpus = Corpus.read(name);
+        final Duration time = JazzerRun.time();
+        final JazzerRun.Result guided = time.isZero() ? JazzerRun.Result.NONE : new JazzerRun(name, time, patience)
+            .search(Stream.concat(samples.stream(), corpus.values().stream()).toList(), words, seed);
+        final Campaign campaign = new Campaign(oracle, new Mutator(seed, words));
+        campaign.run(samples, corpus, guided.inputs(), count * Long.getLong("fuzz.times", 1), patience);
         final Path file = Corpus.write(name, campaign.discoveries());
         final String summary = "fuzz " + name + ", seed " + seed + ": " + campaign.summary();
         System.out.println(summary);
@@ -117,5 +129,8 @@ public final class Fuzzer {
             campaign.findings().forEach(failure::addSuppressed);
             throw failure;
         }
+        guided.failure().ifPresent(why -> {
+            throw new AssertionError(why);
+        });
     }
 }

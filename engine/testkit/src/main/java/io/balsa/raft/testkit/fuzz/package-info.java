@@ -1,9 +1,11 @@
 /**
  * Feeds parsers with changed copies of valid inputs, the same in every run: see {@link Fuzzer}.
  *
- * <p>Jazzer searches deeper, guided by coverage, but fuzzes one target in a run and needs a native agent. This fuzzer
- * is plain Java, so every build runs every target. It needs a valid sample of each message, and it sees neither memory
- * outside the heap nor work that allocates nothing. Corpus lines named {@code refused-...} are starting points that
- * each reach another refusal.
+ * <p>This fuzzer is plain Java, so every build runs every target. It needs a valid sample of each message, and it sees
+ * neither memory outside the heap nor work that allocates nothing. Corpus lines named {@code refused-...} are starting
+ * points that each reach another refusal.
+ *
+ * <p>Jazzer searches the same targets deeper, guided by coverage. It needs a native agent and takes one target in a
+ * process, so {@code JazzerRun} starts a JVM for each. The inputs that it keeps are judged again without the agent.
  */
 package io.balsa.raft.testkit.fuzz;
