@@ -7,9 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-import exchange.TallyTest.Add;
-import exchange.TallyTest.Command;
-import exchange.TallyTest.Tally;
+import exchange.Tally.Add;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.LookOutcome;
@@ -28,8 +26,7 @@ class LeaseExampleTest {
     @Test
     void bothOutlastASnapshotAndARestart(@TempDir Path dir) throws InterruptedException {
         final Tally tally = new Tally();
-        final long lastIndex;
-        try (TypedNode<Command, Long> node = TypedNode.start(BalsaNode.development(dir), tally)) {
+        try (TypedNode<Add, Long> node = TypedNode.start(BalsaNode.development(dir), tally)) {
             node.submit(new Add("ada", 5), timeout).orElseThrow();
             ChangeOutcome preferred = node.raft().setPriorities(Map.of(0, 2), timeout); // by id; all others have 0
             ChangeOutcome leased = node.raft().setLease(Duration.ofMillis(250), timeout); // once for the group
@@ -40,7 +37,7 @@ class LeaseExampleTest {
             node.raft().takeSnapshot().join();
         }
         final Tally restored = new Tally();
-        try (TypedNode<Command, Long> node = TypedNode.start(BalsaNode.development(dir), restored)) {
+        try (TypedNode<Add, Long> node = TypedNode.start(BalsaNode.development(dir), restored)) {
             assertEquals(5, node.read(() -> restored.sums.get("ada"), timeout));
             while (node.raft().status().appliedIndex() < lastIndex) { // a status may be an earlier one
                 Thread.sleep(5);

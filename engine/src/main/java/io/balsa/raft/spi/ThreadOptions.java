@@ -14,6 +14,23 @@ import org.jspecify.annotations.Nullable;
  * share one.
  *
  * <pre>{@code ThreadOptions.defaults().withIdleStrategy(BusySpinIdleStrategy::new).withFactory(pinning)}</pre>
+ *
+ * <p>Rules for factories and strategies:
+ * <ul>
+ * <li>Keep a strategy's pauses far below the heartbeat interval, since heartbeats wait for them.
+ * <li>The loop's factory is asked for two threads. The second sleeps until a call of the state machine lasts half a
+ * heartbeat interval, and is the loop from then on. Pin both to the same core.
+ * <li>Linux gives a new thread the cores of the thread that starts it. The member starts its snapshot threads
+ * beforehand, but the threads of futures, listeners and growing buffers, and the JDK's carriers of virtual threads, may
+ * be started by the loop and then share its core. {@code offer} with a {@code Completion} needs no thread for its
+ * answer.
+ * <li>The factory decides whether the loop is a daemon thread. If it is, the process ends when {@code main} returns.
+ * <li>The member names the threads. Do not interrupt them: that closes the files that they use.
+ * <li>A factory that throws, returns null or a virtual thread, or whose thread fails before its task, ends the start
+ * with a {@code RaftException} of one line. A strategy that throws stops the member.
+ * </ul>
+ *
+ * <p>{@code BalsaNode}, {@code RaftNode.start} and {@code MmapStorage.open} take these options.
  */
 @NullMarked
 public final class ThreadOptions {
