@@ -39,5 +39,15 @@
  * <li>The core ignores the durability mode. Under {@code MEMORY_QUORUM} the log reports entries earlier, and a server
  * that crashed returns through {@code Readmission}.
  * </ul>
+ *
+ * <h2>Leases</h2>
+ * <ul>
+ * <li>A pause can put a cycle's time before its inputs. So a promise counts from the next cycle with a later time, and
+ * a read is judged in the next cycle. The read takes a round if the time is the same.
+ * <li>A follower may not know the lease's length. So the leader counts only successes that cover the newest membership
+ * and an entry of its own term, and a follower renews its promise when it learns a membership.
+ * <li>A hand-over overrides promises, however late its call arrives. So the lease ends before the call, the call holds
+ * for one end of the log only, and the lease returns once a later entry is committed.
+ * </ul>
  */
 package io.balsa.raft.core;

@@ -4,6 +4,15 @@
  * <p>To add an operation, name a {@link io.balsa.client.internal.PortOperation}, give each
  * {@link io.balsa.client.internal.ServedGroup} a handler for it, and ask it through
  * {@link io.balsa.client.internal.Requester}. Groups, rights, the cluster id and failover are handled for it.
+ *
+ * <h2>Streams and keys</h2>
+ * A remote client runs the {@code StreamAgent} of the members, and a port keeps nothing of a stream, so any member can
+ * take any batch. Up to four batches are under way: a command leaves at once on a quiet stream, and in the next batch
+ * on a busy one. The client's core has no thread to wake. A caller or the link's thread runs it, or leaves its task to
+ * the thread that runs it already.
+ *
+ * <p>Aeron finds a connection by the ids in a datagram and ignores its sender. So each client key has a stream id of
+ * its own, the seal drops every other id under that key, and the subscription tells the port who asks.
  */
 @NullMarked
 package io.balsa.client.internal;

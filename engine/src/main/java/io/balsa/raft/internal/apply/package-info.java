@@ -9,5 +9,10 @@
  * <li>Each restore compares the state hash, which exposes an incomplete {@code freeze} or {@code restore} at its first
  * use.
  * </ul>
+ *
+ * <h2>The feed</h2>
+ * The feed reads the log up to the applied index, 64 KiB a cycle for all consumers together. The log also holds
+ * commands of sessions that had no effect, so the sessions record the newest 4,096 ranges of those. That record begins
+ * at one index on all members, and belongs to the state hash and to snapshots.
  */
 package io.balsa.raft.internal.apply;

@@ -5,5 +5,14 @@
  * {@code SessionMachine} wraps the program's state machine and keeps the replies in a {@code SessionTable}.
  * {@code Streams} runs the member's ordered streams over the same way, and {@code SkippedCommands} tells the feed which
  * entries had no effect.
+ *
+ * <p>The leader tells a follower whose callers wait of the commit at once, with its next entries or in an empty
+ * AppendEntries behind them.
+ *
+ * <h2>Streams</h2>
+ * An ordered command is applied only if it is its session's first unanswered one, or the reply before it is stored.
+ * Otherwise it has no effect, and the stream goes back to its first unanswered command: alone and after a pause, with
+ * one more under way for each answer. Only proof that a command was applied moves the stream on, and it never changes
+ * its session. {@code StreamAgent} holds these rules without a thread, for members and clients alike.
  */
 package io.balsa.raft.internal.session;
