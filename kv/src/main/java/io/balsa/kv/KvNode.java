@@ -246,18 +246,18 @@ public final class KvNode implements AutoCloseable {
     private final NodeHttp http;
     private final HostPort respAddress;
     private final String raftAddress;
-    private final List<String> notices;
+    private final StartNotices notices;
     private final Duration handOverPatience;
 
     private KvNode(RaftNode<KvReply> raft, RespServer server, NodeHttp http, HostPort respAddress, String raftAddress,
-                   List<String> notices, Duration handOverPatience) {
+                   StartNotices notices, Duration handOverPatience) {
         this.raftAddress = raftAddress;
         this.handOverPatience = handOverPatience;
         this.raft = raft;
         this.server = server;
         this.http = http;
         this.respAddress = respAddress;
-        this.notices = List.copyOf(notices);
+        this.notices = notices;
     }
 
     /**
@@ -288,7 +288,7 @@ public final class KvNode implements AutoCloseable {
                 final HostPort advertised = NodeParts.advertised(options, raftAddress, clients.getLocalPort());
                 node.advertise(advertised.toString());
                 final ClientPlaces places = ClientPlaces.of(options.maxConnections(), Descriptors.ofThisProcess());
-                final List<String> notices = StartNotices.of(options, node, places);
+                final StartNotices notices = StartNotices.of(options, node, places);
                 final long usersIndex = NodeParts.usersIndex(options, node.storage());
                 final RaftNode<KvReply> raft = node.start(machine);
                 try {
@@ -329,7 +329,12 @@ public final class KvNode implements AutoCloseable {
 
     /** What an operator should know of this start, a line each. */
     public List<String> notices() {
-        return notices;
+        return notices.all();
+    }
+
+    /** Returns those {@link #notices} that need attention; an ordinary start on loopback has none. */
+    public List<String> warnings() {
+        return notices.warnings();
     }
 
     /** The node as it sees itself; {@link RaftStatus#failure()} says whether it has stopped, and why. */

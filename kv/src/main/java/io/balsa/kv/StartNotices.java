@@ -13,16 +13,20 @@ final class StartNotices {
     private final KvNode.Options options;
     private final Storage.Identity identity;
     private final List<String> lines = new ArrayList<>();
+    private final List<String> routine = new ArrayList<>();
 
     private StartNotices(KvNode.Options options, Storage.Identity identity) {
         this.options = options;
         this.identity = identity;
     }
 
-    /** Returns a line for each notice. */
-    static List<String> of(KvNode.Options options, OpenNode node, ClientPlaces places) {
+    static StartNotices of(KvNode.Options options, OpenNode node, ClientPlaces places) {
         final StartNotices notices = new StartNotices(options, node.storage().identity());
         notices.lines.addAll(DirectoryNotices.of("node " + options.id(), options.dir(), node, options.rebuild()));
+        if (node.preparation() == OpenNode.Preparation.FORMATTED
+            && notices.identity.standing() == Storage.Standing.VOTER) {
+            notices.routine.addAll(notices.lines);
+        }
         if (options.unsafeRecovery()) {
             notices.addRecovery();
         }
@@ -32,9 +36,24 @@ final class StartNotices {
         }
         places.notice().ifPresent(notices.lines::add);
         ExposedPort.atStart(options).ifPresent(notices.lines::add);
-        notices.lines.add(node.transport().description());
-        options.clusterKey().ifPresent(key -> notices.lines.add("cluster key " + key.fingerprints()));
-        return notices.lines;
+        notices.addRoutine(node.transport().description());
+        options.clusterKey().ifPresent(key -> notices.addRoutine("cluster key " + key.fingerprints()));
+        return notices;
+    }
+
+    /** Returns a line for each notice. */
+    List<String> all() {
+        return List.copyOf(lines);
+    }
+
+    /** Returns the lines that need attention. */
+    List<String> warnings() {
+        return lines.stream().filter(line -> !routine.contains(line)).toList();
+    }
+
+    private void addRoutine(String line) {
+        lines.add(line);
+        routine.add(line);
     }
 
     private void addRecovery() {

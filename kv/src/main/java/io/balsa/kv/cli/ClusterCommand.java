@@ -2,10 +2,14 @@ package io.balsa.kv.cli;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -20,13 +24,15 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "cluster",
     description = "Runs a cluster on this host, one process a node, until Ctrl-C. Started again on the same folder it "
-        + "has its data.")
+        + "has its data. Node i writes its messages to DIR/node-i.log; the console shows those that need attention.")
 final class ClusterCommand implements Callable<Integer> {
     private static final int DEFAULT_NODES = 3;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     /** A terminal's Ctrl-C reaches the children too: what dies within this time of a stop was stopped, not lost. */
     private static final Duration STOP_NOTICE = Duration.ofMillis(300);
+    /** The statuses of a clean stop: by the end of standard input, SIGHUP, Ctrl-C and SIGTERM. */
+    private static final Set<Integer> CLEAN_STOPS = Set.of(ExitStatus.OK, 129, 130, 143);
 
     @Option(names = "--dir", required = true, paramLabel = "DIR",
         description = "where the nodes keep their data, each in a folder of its own")
@@ -44,6 +50,9 @@ final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--raft-port", paramLabel = "PORT",
         description = "where peers reach node 0; node i uses PORT + 10 i and the next one (default: --port + 1600)")
     private Integer raftPort;
+
+    @Option(names = "--verbose", description = "show all messages of the nodes, such as terms and buffers")
+    private boolean verbose;
 
     @Mixin
     private TimingOptions timing;
@@ -64,6 +73,8 @@ final class ClusterCommand implements Callable<Integer> {
     private ClusterPages pages;
 
     private final CountDownLatch stopping = new CountDownLatch(1);
+    /** The thread that reports the end of each node. */
+    private final Map<NodeProcess, Thread> watchers = new ConcurrentHashMap<>();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -82,6 +93,7 @@ final class ClusterCommand implements Callable<Integer> {
 
         final List<NodeProcess> processes = start(layout);
         if (!awaitReady(layout, probe, processes)) {
+            awaitReports();
             Messages.error("the cluster cannot serve: too few of its nodes run; see their messages above");
             stop(processes);
             return ExitStatus.FAILED;
@@ -89,7 +101,8 @@ final class ClusterCommand implements Callable<Integer> {
         for (final NodeProcess process : processes) {
             process.awaitExit();
         }
-        if (stopping.getCount() > 0) {
+        awaitReports();
+        if (!isStopping()) {
             Messages.error("all nodes are gone; start the cluster again on the same --dir, its data is kept");
         }
         return ExitStatus.FAILED;
@@ -99,20 +112,25 @@ final class ClusterCommand implements Callable<Integer> {
         final boolean bootstrap = layout.isFresh();
         final List<NodeProcess> processes = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(processes), "stop-nodes"));
+        final NodeOutput.Console console = new NodeOutput.Console(System.err::println, verbose, this::isStopping);
         for (final int node : layout.present()) {
             if (!bootstrap && layout.isEmpty(node)) {
                 Messages.info("node " + node + " has no data: it follows, but does not vote");
             }
-            final NodeProcess process =
-                NodeProcess.start(node, nodeArguments(layout, node), extraArguments(bootstrap), System.err);
+            final NodeProcess process = NodeProcess.start(node, nodeArguments(layout, node), extraArguments(bootstrap),
+                new NodeOutput(node, layout.logFile(node), InstantSource.system(), console));
             synchronized (processes) {
                 processes.add(process);
             }
-            Thread.ofPlatform().daemon().name("watch-of-node-" + node).start(() -> reportExit(process));
+            watchers.put(process, Thread.ofPlatform().daemon().name("watch-of-node-" + node)
+                .start(() -> reportExit(process, layout.logFile(node))));
             System.out.println("node " + node + " pid " + process.pid() + " resp " + layout.respAddress(node)
                 + " raft " + layout.raftAddress(node));
         }
         System.out.flush();
+        if (!verbose) {
+            Messages.info("the nodes' messages are in " + layout.dir().resolve("node-*.log"));
+        }
         return processes;
     }
 
@@ -133,8 +151,8 @@ final class ClusterCommand implements Callable<Integer> {
 
     private static List<String> extraArguments(boolean bootstrap) {
         return bootstrap
-            ? List.of(NodeCommand.STOP_WITH_PARENT, "--bootstrap")
-            : List.of(NodeCommand.STOP_WITH_PARENT);
+            ? List.of(NodeCommand.STOP_WITH_PARENT, Routine.OPTION, "--bootstrap")
+            : List.of(NodeCommand.STOP_WITH_PARENT, Routine.OPTION);
     }
 
     /**
@@ -159,12 +177,31 @@ final class ClusterCommand implements Callable<Integer> {
         return false;
     }
 
-    private void reportExit(NodeProcess process) {
+    private boolean isStopping() {
+        return stopping.getCount() == 0;
+    }
+
+    private void reportExit(NodeProcess process, Path logFile) {
         try {
             final int status = process.awaitExit();
+            final String ended = "node " + process.id() + " (pid " + process.pid() + ") ended with status " + status;
             if (!stopping.await(STOP_NOTICE.toMillis(), TimeUnit.MILLISECONDS)) {
-                Messages.error("node " + process.id() + " (pid " + process.pid() + ") ended with status " + status
-                    + "; start it again with: " + process.commandLine());
+                Messages.error(ended + "; start it again with: " + process.commandLine());
+            } else if (!CLEAN_STOPS.contains(status)) {
+                Messages.error(ended + " while the cluster stopped; see " + logFile);
+            }
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until the last lines and the end of each dead node are reported. */
+    private void awaitReports() {
+        try {
+            for (final Map.Entry<NodeProcess, Thread> watcher : watchers.entrySet()) {
+                if (!watcher.getKey().isAlive()) {
+                    watcher.getValue().join(STOP_TIMEOUT);
+                }
             }
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -179,5 +216,6 @@ final class ClusterCommand implements Callable<Integer> {
         }
         started.forEach(NodeProcess::terminate);
         started.forEach(process -> process.awaitExitOrKill(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        awaitReports();
     }
 }

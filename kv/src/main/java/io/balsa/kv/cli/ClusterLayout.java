@@ -67,6 +67,11 @@ record ClusterLayout(Path dir, int nodes, int port, int raftPort) {
         return dir.resolve(Integer.toString(node));
     }
 
+    /** Returns the file of a node's messages. It lies outside the node's folder, which a user may wipe. */
+    Path logFile(int node) {
+        return dir.resolve("node-" + node + ".log");
+    }
+
     /** Whether this node never ran, or lost its data: nothing can tell one from the other. */
     boolean isEmpty(int node) {
         return MmapStorage.isEmpty(nodeDir(node));

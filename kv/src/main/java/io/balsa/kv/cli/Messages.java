@@ -8,10 +8,19 @@ final class Messages {
     }
 
     static void info(String message) {
-        System.err.println("balsa: " + OptionNames.translate(message));
+        System.err.println(line(message));
+    }
+
+    /** As {@link #info}, with the mark of {@link Routine}. */
+    static void routine(String message) {
+        System.err.println(Routine.MARK + line(message));
     }
 
     static void error(String message) {
         info(message.lines().findFirst().orElse("no reason was given"));
+    }
+
+    private static String line(String message) {
+        return "balsa: " + OptionNames.translate(message);
     }
 }

@@ -99,6 +99,9 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = STOP_WITH_PARENT, hidden = true)
     private boolean stopWithParent;
 
+    @Option(names = Routine.OPTION, hidden = true)
+    private boolean marksRoutine;
+
     @Mixin
     private MemberOptions member;
 
@@ -133,10 +136,19 @@ final class NodeCommand implements Callable<Integer> {
             return printConfig();
         }
         OptionNames.translateOutputOf(Logger.getLogger(""));
+        if (marksRoutine) {
+            Routine.markOutputOf(Logger.getLogger(""));
+        }
         final KvNode node = start();
         // Also runs on SIGTERM and Ctrl-C: the log gets its mark of a clean stop.
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-node"));
-        node.notices().forEach(Messages::info);
+        for (final String notice : node.notices()) {
+            if (node.warnings().contains(notice)) {
+                Messages.info(notice);
+            } else {
+                routine(notice);
+            }
+        }
         final CompletableFuture<Optional<String>> end = node.ended();
         admission.ifPresent(credentials -> beginAdmission(credentials, node));
         if (stopWithParent) {
@@ -148,6 +160,14 @@ final class NodeCommand implements Callable<Integer> {
         final Optional<String> failure = end.join();
         failure.ifPresent(why -> Messages.error("node " + id + " has stopped: " + why));
         return failure.isPresent() ? ExitStatus.FAILED : ExitStatus.OK;
+    }
+
+    private void routine(String message) {
+        if (marksRoutine) {
+            Messages.routine(message);
+        } else {
+            Messages.info(message);
+        }
     }
 
     private void beginAdmission(Credentials credentials, KvNode node) {
@@ -173,11 +193,11 @@ final class NodeCommand implements Callable<Integer> {
                 peer -> KvClient.status(peer, Discovery.TIMEOUT, credentials), Messages::info).await(joined(given));
             final KvNode node = open(options);
             CatchUpReport.follow(node, credentials);
-            Messages.info("node " + id + " serves clients at " + node.respAddress() + ", peers at "
+            routine("node " + id + " serves clients at " + node.respAddress() + ", peers at "
                 + options.raftBind().orElse(node.raftAddress()) + ", data in " + options.dir() + ", election timeout "
                 + options.electionTimeout().toMillis() + " ms, heartbeat " + options.heartbeatInterval().toMillis()
                 + " ms, heap at most " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB");
-            node.pageUrl().ifPresent(url -> Messages.info("node " + id + " serves its page and metrics at " + url));
+            node.pageUrl().ifPresent(url -> routine("node " + id + " serves its page and metrics at " + url));
             return node;
         } catch (final IllegalArgumentException e) {
             throw new UsageException(e.getMessage());

@@ -2,12 +2,12 @@ package io.balsa.kv.cli;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.balsa.raft.spi.RaftException;
 
@@ -19,11 +19,14 @@ final class NodeProcess {
     private final int id;
     private final String commandLine;
     private final Process process;
+    private final Thread reader;
 
-    private NodeProcess(int id, String commandLine, Process process) {
+    private NodeProcess(int id, String commandLine, Process process, Consumer<String> output) {
         this.id = id;
         this.commandLine = commandLine;
         this.process = process;
+        // A read from a pipe keeps its carrier, so a virtual thread could starve the readers of the other nodes.
+        this.reader = Thread.ofPlatform().daemon().name("output-of-node-" + id).unstarted(() -> passOn(output));
     }
 
     /**
@@ -31,9 +34,9 @@ final class NodeProcess {
      *
      * @param arguments      of {@code balsa node}
      * @param extraArguments for this start as a child only
-     * @param messages       gets what the child writes, line by line, marked with its id
+     * @param output         gets what the child writes, line by line
      */
-    static NodeProcess start(int id, List<String> arguments, List<String> extraArguments, PrintStream messages) {
+    static NodeProcess start(int id, List<String> arguments, List<String> extraArguments, Consumer<String> output) {
         final OwnProgram program = OwnProgram.running();
         final List<String> allArguments = new ArrayList<>(arguments);
         allArguments.addAll(extraArguments);
@@ -46,9 +49,8 @@ final class NodeProcess {
         } catch (final IOException e) {
             throw new RaftException("node " + id + " cannot be started: " + e.getMessage(), e);
         }
-        final NodeProcess node = new NodeProcess(id, program.line(arguments), process);
-        // A read from a pipe keeps its carrier, so a virtual thread could starve the readers of the other nodes.
-        Thread.ofPlatform().daemon().name("output-of-node-" + id).start(() -> node.passOn(messages));
+        final NodeProcess node = new NodeProcess(id, program.line(arguments), process, output);
+        node.reader.start();
         return node;
     }
 
@@ -69,8 +71,9 @@ final class NodeProcess {
         return commandLine;
     }
 
-    /** Waits until the child is gone. @return its exit status */
+    /** Waits until the child is gone and its last line is passed on. @return its exit status */
     int awaitExit() throws InterruptedException {
+        reader.join();
         return process.waitFor();
     }
 
@@ -83,7 +86,8 @@ final class NodeProcess {
     void awaitExitOrKill(long timeout, TimeUnit unit) {
         try {
             if (!process.waitFor(timeout, unit)) {
-                process.destroyForcibly().waitFor();
+                process.toHandle().destroyForcibly();
+                process.waitFor();
             }
         } catch (final InterruptedException e) {
             process.destroyForcibly();
@@ -91,10 +95,10 @@ final class NodeProcess {
         }
     }
 
-    private void passOn(PrintStream messages) {
+    private void passOn(Consumer<String> output) {
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                messages.println("node " + id + ": " + line.replace("balsa: balsa-" + id + ": ", "balsa: "));
+                output.accept(line);
             }
         } catch (final IOException e) {
             throw new UncheckedIOException("output of node " + id, e);

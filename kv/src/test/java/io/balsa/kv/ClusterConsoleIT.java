@@ -1,0 +1,72 @@
+package io.balsa.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.balsa.node.ExitStatus;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks what {@code balsa cluster} shows of its nodes' messages. One node is enough for that. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ClusterConsoleIT {
+    @TempDir
+    private Path dir;
+    private volatile Process cluster;
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (cluster != null) {
+            cluster.destroy();
+            cluster.waitFor();
+        }
+    }
+
+    @Test
+    void routineStaysInTheFileAndADeathIsShown() throws Exception {
+        start();
+        final List<String> out = cluster.inputReader(StandardCharsets.UTF_8).lines().limit(2).toList();
+        assertTrue(out.getLast().startsWith("ready leader=0 term="), out::toString);
+        ProcessHandle.of(Long.parseLong(out.getFirst().split(" ")[3])).orElseThrow().destroyForcibly();
+
+        final String console = consoleAtTheEnd();
+        assertTrue(console.contains("watch the cluster at http://"), console);
+        assertTrue(console.contains("ended with status 137; start it again with: "), console);
+        for (final String routine : List.of("in term", "of buffers", "serves clients", "founding member")) {
+            assertFalse(console.contains(routine), console);
+        }
+        assertTrue(Files.readString(dir.resolve("c/node-0.log")).contains("uses the log writer"));
+    }
+
+    @Test
+    void aNodeThatCannotStartSaysWhy() throws Exception {
+        start("--heartbeat", "2s", "--election-timeout", "1s");
+        final String console = consoleAtTheEnd();
+        assertTrue(console.matches("(?s).*node 0: balsa: [^\n]*heartbeat.*ended with status 2.*cannot serve.*"),
+            console);
+    }
+
+    private void start(String... options) throws IOException {
+        final int port = FreePorts.neighbours(3);
+        final ProcessBuilder command = new ProcessBuilder("bin/balsa", "cluster", "--dir", dir.resolve("c").toString(),
+            "--nodes", "1", "--port", "" + port, "--raft-port", "" + (port + 1));
+        command.command().addAll(List.of(options));
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        cluster = command.redirectError(dir.resolve("console").toFile()).start();
+    }
+
+    private String consoleAtTheEnd() throws IOException, InterruptedException {
+        assertEquals(ExitStatus.FAILED, cluster.waitFor());
+        return Files.readString(dir.resolve("console"));
+    }
+}

@@ -1,0 +1,85 @@
+package io.balsa.kv.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeOutputTest {
+    private static final String ROUTINE = Routine.MARK + "balsa: balsa-1: is follower in term 2";
+    private static final String WARNING = "balsa: the volume is full";
+
+    @TempDir
+    private Path dir;
+    private final List<String> console = new ArrayList<>();
+
+    private void write(Path file, boolean isVerbose, boolean isStopping) {
+        List.of(ROUTINE, WARNING).forEach(new NodeOutput(1, file, InstantSource.fixed(Instant.EPOCH),
+            new NodeOutput.Console(console::add, isVerbose, () -> isStopping)));
+    }
+
+    @Test
+    void theFileGetsAllAndTheConsoleWhatNeedsAttention() throws IOException {
+        write(dir.resolve("log"), false, false);
+        assertEquals(List.of("node 1: " + WARNING), console);
+        assertEquals(List.of("1970-01-01T00:00:00.000Z balsa: is follower in term 2",
+            "1970-01-01T00:00:00.000Z " + WARNING), Files.readAllLines(dir.resolve("log")));
+    }
+
+    @Test
+    void aStopIsQuietUnlessVerbose() throws IOException {
+        write(dir.resolve("log"), false, true);
+        assertEquals(List.of(), console);
+        write(dir.resolve("log"), true, true);
+        assertEquals(List.of("node 1: balsa: is follower in term 2", "node 1: " + WARNING), console);
+        assertEquals(4, Files.readAllLines(dir.resolve("log")).size());
+    }
+
+    @Test
+    void theConsoleGetsWhatTheFileRefuses() {
+        write(dir.resolve("missing/log"), false, true);
+        assertTrue(console.removeFirst().contains("missing/log cannot be written"));
+        assertEquals(List.of("node 1: balsa: is follower in term 2", "node 1: " + WARNING), console);
+    }
+
+    @Test
+    void aFullFileReplacesTheFormerOne() throws IOException {
+        Files.writeString(dir.resolve("log.1"), "former");
+        write(Files.write(dir.resolve("log"), new byte[(int) NodeOutput.FULL_BYTES - 1]), false, false);
+        assertTrue(Files.size(dir.resolve("log.1")) > NodeOutput.FULL_BYTES);
+        assertEquals(1, Files.readAllLines(dir.resolve("log")).size());
+    }
+
+    @Test
+    void recordsAreRoutineUntilTheirLoggerWarns() {
+        final Logger logger = Logger.getAnonymousLogger();
+        final Handler handler = new StreamHandler();
+        logger.addHandler(handler);
+        Routine.markOutputOf(logger);
+        assertEquals(List.of(true, false, true, false, false), Stream.of(record(Level.INFO, "disk"),
+            record(Level.WARNING, "disk"), record(Level.INFO, "terms"), record(Level.INFO, "disk"),
+            record(Level.SEVERE, "net")).map(one -> handler.getFormatter().format(one).startsWith(Routine.MARK))
+            .toList());
+    }
+
+    private static LogRecord record(Level level, String logger) {
+        final LogRecord record = new LogRecord(level, "text");
+        record.setLoggerName(logger);
+        return record;
+    }
+}
