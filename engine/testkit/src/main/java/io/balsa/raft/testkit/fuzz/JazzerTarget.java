@@ -25,6 +25,8 @@ public final class JazzerTarget {
     static final String SUSPECTS = "fuzz.jazzer.suspects";
 
     private static final Duration CLEAN_UP = Duration.ofSeconds(30);
+    /** The agent's hooks allocate too, and their false alarms would take the place of a true one. */
+    private static final int ALLOCATION_SLACK = 16;
     private static final CompletableFuture<Oracle> ORACLE = new CompletableFuture<>();
     private static final CompletableFuture<Void> END = new CompletableFuture<>();
     private static final Thread TEST_THREAD =
@@ -42,7 +44,8 @@ public final class JazzerTarget {
 
     /** Hands over a target and waits for the end of the search, if it is the wanted one. */
     static void offer(String name, Oracle oracle) {
-        if (name.equals(System.getProperty(NAME)) && ORACLE.complete(oracle)) {
+        if (name.equals(System.getProperty(NAME)) && ORACLE.complete(new Oracle(oracle.fixture(), oracle.isRefusal(),
+            oracle.fixedBytes() * ALLOCATION_SLACK, oracle.bytesPerByte() * ALLOCATION_SLACK))) {
             END.join();
         }
     }
