@@ -64,7 +64,8 @@ class SessionsFuzzTest {
                 return false;
             }
         }).refusal(IOException.class).allocates(64 << 10, 128)
-            .run(List.of(tableOf(after(history(false))), tableOf(after(history(true)))), 5_000);
+            .run(List.of(tableOf(after(history(false))), tableOf(after(history(true))),
+                tableOf(after(history(false).subList(0, 2))), tableOf(after(history(true).subList(0, 3)))), 5_000);
     }
 
     /** The checksum is made to fit, since hardly any changed mark would pass it. */
@@ -73,13 +74,14 @@ class SessionsFuzzTest {
         final Membership members = new Membership(Levels.LEADER_POLICY,
             List.of(new Membership.Member(1, true, false, false, 3, "a:1", 2)), Duration.ofMillis(200));
         final UnsafeBuffer table = new UnsafeBuffer(tableOf(after(history(true))));
+        final Optional<Membership.Entry> entry = Optional.of(new Membership.Entry(8, members));
         Fuzzer.of("state-mark", input -> {
             final StateMark mark = StateMark.decode(withChecksum(input));
             assertEquals(mark, StateMark.decode(mark.encode()));
             return true;
         }).refusal(RaftException.class).allocates(64 << 10, 16).run(List.of(
-            withoutChecksum(new StateMark(1, 2, 3, 9, 5, 6, 7, Optional.of(new Membership.Entry(8, members)), table)),
-            withoutChecksum(new StateMark(1, 2, 3, 9, 5, 6, 0, Optional.empty(), new UnsafeBuffer(new byte[0])))),
+            withoutChecksum(new StateMark(1, 2, 3, 9, 5, 6, 7, 4, entry, table)),
+            withoutChecksum(new StateMark(1, 2, 3, 9, 5, 6, 0, 0, Optional.empty(), new UnsafeBuffer(new byte[0])))),
             2_000);
     }
 
@@ -94,7 +96,7 @@ class SessionsFuzzTest {
         return ByteBuffer.allocate(bytes.length + Integer.BYTES).put(bytes).putInt((int) checksum.getValue()).array();
     }
 
-    /** Two sessions, of which one has replies, a repetition and a gap. The feed makes their table version 2. */
+    /** Two sessions, of which one has replies, a repetition and a gap. The feed and streams raise the version. */
     private static List<byte[]> history(boolean withFeed) {
         final byte[] open = SessionEntry.open(1, 1, LIMITS);
         final long session = (Long) ((SubmitOutcome.Applied<?>) after(List.of()).apply(1, 1, entry(open)).outcome())
