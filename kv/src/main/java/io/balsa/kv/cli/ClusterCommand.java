@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.cli.ClusterKeyOptions;
@@ -28,6 +29,8 @@ import picocli.CommandLine.Option;
 final class ClusterCommand implements Callable<Integer> {
     private static final int DEFAULT_NODES = 3;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    /** For the last lines of a node to reach its file; below the time for which its report is awaited. */
+    private static final Duration LOG_TIMEOUT = STOP_TIMEOUT.dividedBy(2);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     /** A terminal's Ctrl-C reaches the children too: what dies within this time of a stop was stopped, not lost. */
     private static final Duration STOP_NOTICE = Duration.ofMillis(300);
@@ -117,13 +120,15 @@ final class ClusterCommand implements Callable<Integer> {
             if (!bootstrap && layout.isEmpty(node)) {
                 Messages.info("node " + node + " has no data: it follows, but does not vote");
             }
-            final NodeProcess process = NodeProcess.start(node, nodeArguments(layout, node), extraArguments(bootstrap),
-                new NodeOutput(node, layout.logFile(node), InstantSource.system(), console));
+            final NodeOutput output = new NodeOutput(node, layout.logFile(node), InstantSource.system(), console,
+                Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("log-of-node-" + node).factory()));
+            final NodeProcess process =
+                NodeProcess.start(node, nodeArguments(layout, node), extraArguments(bootstrap), output);
             synchronized (processes) {
                 processes.add(process);
             }
             watchers.put(process, Thread.ofPlatform().daemon().name("watch-of-node-" + node)
-                .start(() -> reportExit(process, layout.logFile(node))));
+                .start(() -> reportExit(process, output, layout.logFile(node))));
             System.out.println("node " + node + " pid " + process.pid() + " resp " + layout.respAddress(node)
                 + " raft " + layout.raftAddress(node));
         }
@@ -181,7 +186,7 @@ final class ClusterCommand implements Callable<Integer> {
         return stopping.getCount() == 0;
     }
 
-    private void reportExit(NodeProcess process, Path logFile) {
+    private void reportExit(NodeProcess process, NodeOutput output, Path logFile) {
         try {
             final int status = process.awaitExit();
             final String ended = "node " + process.id() + " (pid " + process.pid() + ") ended with status " + status;
@@ -190,6 +195,7 @@ final class ClusterCommand implements Callable<Integer> {
             } else if (!CLEAN_STOPS.contains(status)) {
                 Messages.error(ended + " while the cluster stopped; see " + logFile);
             }
+            output.finish(LOG_TIMEOUT);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }

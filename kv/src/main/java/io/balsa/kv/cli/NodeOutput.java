@@ -11,19 +11,34 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.balsa.mmap.disk.OwnerOnly;
 
-/** Writes every line of one node to its log file, and to the console those that need attention. */
+/**
+ * Writes every line of one node to its log file, and to the console those that need attention. The console never waits
+ * for the file, which is on the disk that the node may be warning of.
+ */
 final class NodeOutput implements Consumer<String> {
     /** A file of this size becomes {@code NAME.1}, in place of the former one. */
     static final long FULL_BYTES = 8 << 20;
+    /** So many lines may wait for the file; further ones go to the console instead. */
+    static final int MAX_UNWRITTEN = 4096;
 
     private static final DateTimeFormatter TIME =
         DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -32,37 +47,108 @@ final class NodeOutput implements Consumer<String> {
     private final Path file;
     private final InstantSource clock;
     private final Console console;
+    private final Executor writer;
+    private final BlockingQueue<Line> unwritten = new ArrayBlockingQueue<>(MAX_UNWRITTEN);
+    private final AtomicInteger hiddenWarnings = new AtomicInteger();
+    /** Of the thread that passes the lines. */
+    private boolean overflows;
+    /** Of the writer. */
     private boolean fileFails;
 
     /**
      * Where the lines of all nodes are shown.
      *
-     * @param isStopping while true, warnings count as routine: nodes that stop together miss each other
+     * @param isStopping while true, warnings are only counted: nodes that stop together miss each other
      */
     record Console(Consumer<String> out, boolean isVerbose, BooleanSupplier isStopping) {
     }
 
-    NodeOutput(int id, Path file, InstantSource clock, Console console) {
+    private record Line(Instant time, String text, boolean isRoutine, boolean isShown) {
+    }
+
+    /** The {@code writer} runs its tasks one after the other, and is the only one that waits for the disk. */
+    NodeOutput(int id, Path file, InstantSource clock, Console console, Executor writer) {
         this.id = id;
         this.file = file;
         this.clock = clock;
         this.console = console;
+        this.writer = writer;
     }
 
     @Override
-    public void accept(String line) {
-        final boolean isRoutine = line.startsWith(Routine.MARK);
+    public void accept(String raw) {
+        final boolean isRoutine = raw.startsWith(Routine.MARK);
         final String text =
-            line.substring(isRoutine ? Routine.MARK.length() : 0).replace("balsa: balsa-" + id + ": ", "balsa: ");
-        final boolean isKept = keep(text);
-        if (!isKept || console.isVerbose || !(isRoutine || console.isStopping.getAsBoolean())) {
-            console.out.accept("node " + id + ": " + text);
+            raw.substring(isRoutine ? Routine.MARK.length() : 0).replace("balsa: balsa-" + id + ": ", "balsa: ");
+        final Line line = new Line(clock.instant(), text, isRoutine,
+            console.isVerbose || !(isRoutine || console.isStopping.getAsBoolean()));
+        if (line.isShown) {
+            show(line);
+        }
+        if (unwritten.offer(line)) {
+            overflows = false;
+            writer.execute(this::writeOldest);
+        } else {
+            if (!overflows) {
+                reportStall();
+            }
+            overflows = true;
+            showIfHidden(line);
         }
     }
 
-    private boolean keep(String text) {
+    /**
+     * Waits for the file after the node's last line, and shows what it has not taken in time. Points to the file if the
+     * stop has hidden warnings.
+     */
+    void finish(Duration patience) throws InterruptedException {
+        final CountDownLatch written = new CountDownLatch(1);
+        writer.execute(written::countDown);
+        if (!written.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            final List<Line> rest = new ArrayList<>();
+            if (unwritten.drainTo(rest) > 0) {
+                reportStall();
+                rest.forEach(this::showIfHidden);
+            }
+        }
+        final int hidden = hiddenWarnings.get();
+        if (hidden > 0) {
+            console.out.accept("balsa: node " + id + " wrote " + hidden + (hidden == 1 ? " line" : " lines")
+                + " of warnings while it stopped; see " + file);
+        }
+    }
+
+    private void writeOldest() {
+        final Line line = unwritten.peek(); // it stays there, so that finish sees a write that hangs
+        if (line == null) {
+            return;
+        }
+        if (!keep(line)) {
+            showIfHidden(line);
+        } else if (!line.isShown && !line.isRoutine) {
+            hiddenWarnings.incrementAndGet();
+        }
+        unwritten.poll();
+    }
+
+    private void reportStall() {
+        console.out.accept("balsa: " + file + " is written too slowly, so the lines of node " + id
+            + " that it misses are shown here; check the disk");
+    }
+
+    private void showIfHidden(Line line) {
+        if (!line.isShown) {
+            show(line);
+        }
+    }
+
+    private void show(Line line) {
+        console.out.accept("node " + id + ": " + line.text);
+    }
+
+    private boolean keep(Line line) {
         try {
-            if (append(TIME.format(clock.instant()) + " " + text + "\n") >= FULL_BYTES) {
+            if (append(TIME.format(line.time) + " " + line.text + "\n") >= FULL_BYTES) {
                 Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
             }
             fileFails = false;

@@ -1,15 +1,19 @@
 package io.balsa.kv.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -27,10 +31,55 @@ class NodeOutputTest {
     @TempDir
     private Path dir;
     private final List<String> console = new ArrayList<>();
+    /** The tasks of a writer whose disk does not answer. */
+    private final List<Runnable> stalled = new ArrayList<>();
 
-    private void write(Path file, boolean isVerbose, boolean isStopping) {
-        List.of(ROUTINE, WARNING).forEach(new NodeOutput(1, file, InstantSource.fixed(Instant.EPOCH),
-            new NodeOutput.Console(console::add, isVerbose, () -> isStopping)));
+    private NodeOutput write(Path file, boolean isVerbose, boolean isStopping) {
+        return write(file, isVerbose, isStopping, Runnable::run);
+    }
+
+    private NodeOutput write(Path file, boolean isVerbose, boolean isStopping, Executor writer) {
+        final NodeOutput output = new NodeOutput(1, file, InstantSource.fixed(Instant.EPOCH),
+            new NodeOutput.Console(console::add, isVerbose, () -> isStopping), writer);
+        List.of(ROUTINE, WARNING).forEach(output);
+        return output;
+    }
+
+    @Test
+    void aWarningPassesLinesThatWaitForTheDisk() throws IOException, InterruptedException {
+        final NodeOutput output = write(dir.resolve("log"), false, false, stalled::add);
+        assertEquals(List.of("node 1: " + WARNING), console);
+        assertFalse(Files.exists(dir.resolve("log")));
+        stalled.forEach(Runnable::run);
+        output.finish(Duration.ZERO);
+        assertEquals(List.of("node 1: " + WARNING), console);
+        assertEquals(2, Files.readAllLines(dir.resolve("log")).size());
+    }
+
+    @Test
+    void theConsoleGetsWhatCannotWaitForTheDisk() {
+        final NodeOutput output = write(dir.resolve("log"), false, false, stalled::add);
+        console.clear();
+        Collections.nCopies(NodeOutput.MAX_UNWRITTEN, ROUTINE).forEach(output);
+        assertEquals(NodeOutput.MAX_UNWRITTEN, stalled.size());
+        assertTrue(console.removeFirst().contains("log is written too slowly"));
+        assertEquals(Collections.nCopies(2, "node 1: balsa: is follower in term 2"), console);
+    }
+
+    @Test
+    void theEndShowsWhatAStalledDiskHasNotTaken() throws InterruptedException {
+        write(dir.resolve("log"), false, true, stalled::add).finish(Duration.ZERO);
+        stalled.forEach(Runnable::run);
+        assertTrue(console.removeFirst().contains("log is written too slowly"));
+        assertEquals(List.of("node 1: balsa: is follower in term 2", "node 1: " + WARNING), console);
+    }
+
+    @Test
+    void theEndPointsToWarningsOnlyIfTheStopHasHiddenThem() throws InterruptedException {
+        write(dir.resolve("log"), false, false).finish(Duration.ZERO);
+        write(dir.resolve("log"), false, true).finish(Duration.ZERO);
+        assertEquals(List.of("node 1: " + WARNING,
+            "balsa: node 1 wrote 1 line of warnings while it stopped; see " + dir.resolve("log")), console);
     }
 
     @Test
@@ -42,7 +91,7 @@ class NodeOutputTest {
     }
 
     @Test
-    void aStopIsQuietUnlessVerbose() throws IOException {
+    void aStopHoldsLinesBackUnlessVerbose() throws IOException {
         write(dir.resolve("log"), false, true);
         assertEquals(List.of(), console);
         write(dir.resolve("log"), true, true);
