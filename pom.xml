@@ -639,8 +639,8 @@
       <id>fuzz</id>
       <properties>
         <test.jvm>-XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Dfuzz.times=${fuzz.times} -Dfuzz.seconds=${fuzz.seconds} -Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
-        <!-- the fuzzers have a limit for each input instead -->
-        <test.seconds>0</test.seconds>
+        <!-- the fuzzers have a limit for each input; a day for each module ends a hang outside them -->
+        <test.seconds>86400</test.seconds>
         <test.groups>fuzz</test.groups>
         <fuzz.times>100</fuzz.times>
         <fuzz.seconds>30</fuzz.seconds>

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.balsa.raft.testkit.fuzz.Fuzzer;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class JazzerTest {
     @Test
     void findsEightBytesThatChanceCannotGuess() throws IOException {
+        forgetFormerInputs();
         final Fuzzer fuzzer = Fuzzer.of("guarded", input -> {
             if (input.length >= Long.BYTES && ByteBuffer.wrap(input).getLong() == 0x5EED_1234_ABCD_9876L) {
                 throw new IllegalStateException("planted");
@@ -29,5 +31,17 @@ class JazzerTest {
         assertThrows(AssertionError.class, () -> fuzzer.run(List.of(new byte[Long.BYTES]), 0));
         final String findings = Files.readString(Path.of("target", "fuzz", "guarded.txt"));
         assertTrue(findings.matches("IllegalStateException-\\S+ Xu0SNKvNmH\\S+\\R"), findings);
+    }
+
+    /** A former run has kept the eight bytes. Jazzer's own JVM runs the test too, and needs the inputs of this run. */
+    private static void forgetFormerInputs() throws IOException {
+        final Path inputs = Path.of("target", "fuzz", "guarded", "inputs");
+        if (System.getProperty("fuzz.jazzer.name") == null && Files.isDirectory(inputs)) {
+            try (Stream<Path> files = Files.list(inputs)) {
+                for (final Path file : files.toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 }
