@@ -134,7 +134,8 @@ class MessagesFuzzTest {
         }).refusal(RaftException.class).allocates(64 << 10, 16).run(List.of(MEMBERS.encode(),
             new Membership(Levels.LEADER_POLICY, MEMBERS.members()).encode(),
             new Membership(Levels.LEADER_POLICY, MEMBERS.members().stream()
-                .map(member -> member.withPriority(member.id())).toList(), Duration.ofMillis(200)).encode()), 6_000);
+                .map(member -> member.withPriority(member.id())).toList(), Duration.ofMillis(200)).encode()),
+            6_000);
     }
 
     @Test

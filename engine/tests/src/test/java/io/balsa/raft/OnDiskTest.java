@@ -511,7 +511,8 @@ class OnDiskTest {
             Optional.of(new Membership.Entry(8, members)), new UnsafeBuffer(new byte[] {9, 10}));
         assertEquals("00000001000000000000000100000002000000000000000300000000000000040000000000000005"
             + "00000000000000060000000000000007000000000000000b"
-            + "0000000000000008000000140102010002000103000000000000000300683a31090a73712c5a", HexFormat.of().formatHex(mark.encode()));
+            + "0000000000000008000000140102010002000103000000000000000300683a31090a73712c5a",
+            HexFormat.of().formatHex(mark.encode()));
         assertEquals(mark, StateMark.decode(mark.encode()));
         for (int bit = 0; bit < 8 * mark.encode().length; bit++) {
             final byte[] damaged = mark.encode();

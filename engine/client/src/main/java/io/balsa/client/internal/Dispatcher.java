@@ -65,8 +65,8 @@ public final class Dispatcher {
             reply.accept(group.answer(Result.elsewhere("too many requests are under way at its port")).encode());
         } else {
             quotaOf(offer).hold(BYTES_BESIDE + bytes.length, () -> begin(group, offer.handler(), request))
-                .whenComplete((result, thrown) ->
-                    reply.accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode()));
+                .whenComplete((result, thrown) -> reply
+                    .accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode()));
         }
     }
 

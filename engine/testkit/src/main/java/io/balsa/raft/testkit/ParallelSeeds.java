@@ -42,7 +42,7 @@ public final class ParallelSeeds<T> {
      * @return what the runs returned, in the order of their seeds
      */
     public static <T> List<T> play(long first, int count, LongFunction<T> run) throws InterruptedException {
-        return play(first, count, run, seed -> "seed " + seed, () -> { });
+        return play(first, count, run, seed -> "seed " + seed, () -> {});
     }
 
     /**
