@@ -1,6 +1,8 @@
 package io.balsa.raft;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,7 +104,23 @@ public final class RaftAgent<R> {
         return parts.openStream().forCallers(Function.identity(), () -> {}, Runnable::run, () -> false);
     }
 
-    /** As {@link RaftNode#submitInOrder}. Any thread; completes as {@link #submit(byte[], Duration)} does. */
+    /** As {@link RaftNode#submitInOrder}. Any thread; each completes as {@link #submit(byte[], Duration)} does. */
+    public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
+                                                                   Duration timeout) {
+        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(commands.size());
+        for (final byte[] command : commands) {
+            final CommandId id =
+                new CommandId(first.session(), first.sequence() + outcomes.size(), first.firstUnanswered());
+            final CompletableFuture<SubmitOutcome<R>> outcome = submitInOrder(id, command, timeout);
+            outcomes.add(outcome);
+            if (outcome.isDone() && outcome.resultNow() instanceof SubmitOutcome.Rejected) {
+                break; // the group would pass over the rest
+            }
+        }
+        return outcomes;
+    }
+
+    /** As above, for one command. */
     public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
         return parts.submissions().offer(Submission.<R>inOrder(id, command, timeout)).outcome;
     }

@@ -177,16 +177,19 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Makes one attempt for a stream that runs elsewhere, in a {@link StreamAgent}. The command is applied only if its
-     * sequence is the session's first unanswered one, or the command before it is applied. Otherwise the outcome is
-     * {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. It needs level 5.
+     * Makes one attempt at commands of a stream that runs elsewhere, in a {@link StreamAgent}. A command is applied
+     * only if its sequence is the session's first unanswered one, or the command before it is applied. Otherwise its
+     * outcome is {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. It needs level 5.
      *
-     * @return completes at once, or on the loop as a {@link Completion} is called: what is chained to it must be short
+     * @param first names the first command; the others have the sequences that follow
+     * @return the outcomes, which end with the first command that is rejected at once. Each completes at once, or on
+     *         the loop as a {@link Completion} is called: what is chained to it must be short
      */
-    public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
-        final CompletableFuture<SubmitOutcome<R>> outcome = agent.submitInOrder(id, command, timeout);
+    public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
+                                                                   Duration timeout) {
+        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = agent.submitInOrder(first, commands, timeout);
         runner.wake();
-        return outcome;
+        return outcomes;
     }
 
     /**

@@ -7,9 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.aeron.AeronConfig;
@@ -39,16 +36,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class BalsaClient implements AutoCloseable {
     private final ClientRunner runner;
-    /** Its threads end when they are idle, so futures complete after {@link #close} too. */
-    private final Executor futures;
 
-    private BalsaClient(ClientRunner runner, String group) {
+    private BalsaClient(ClientRunner runner) {
         this.runner = runner;
-        futures = new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()), pool -> {
-            final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
-            thread.setName(group + "-client-future");
-            return thread;
-        }, null, true);
     }
 
     /**
@@ -97,7 +87,7 @@ public final class BalsaClient implements AutoCloseable {
         public BalsaClient open() {
             final RequestLink link = RequestLink.openAsClient(ownHost(), AeronConfig.defaultDirectoryBase(), key);
             try {
-                return new BalsaClient(new ClientRunner(link, addresses, group), group);
+                return new BalsaClient(new ClientRunner(link, addresses, group));
             } catch (RuntimeException | Error e) {
                 link.close();
                 throw e;
@@ -127,7 +117,7 @@ public final class BalsaClient implements AutoCloseable {
         Objects.requireNonNull(replies, "replies");
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final StreamAgent<R> stream = ClientRunner.await(runner.call(agent -> agent.openStream(replies, timeoutNs)));
-        return stream.forCallers(commands::encode, runner::wake, futures, () -> true);
+        return stream.forCallers(commands::encode, runner::wake, runner.futures(), () -> true);
     }
 
     /**
@@ -152,7 +142,7 @@ public final class BalsaClient implements AutoCloseable {
         final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen = ask(query, question, reading, timeout);
         // Unlike thenApplyAsync, this passes a failure on by the pool as well.
         return ClientRunner.<@Nullable A>cancelling(seen,
-            seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), futures));
+            seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), runner.futures()));
     }
 
     private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> ask(Query<Q, ?> query, Q question,

@@ -132,6 +132,18 @@ class StreamTest {
     }
 
     @Test
+    void aBatchOfAttemptsIsNumberedInARowAndEndsAtARejection() {
+        start(MemoryStorage::foundedToday);
+        final long session = await(group.agent(1).openSession(LONG)).orElseThrow();
+        final List<CompletableFuture<SubmitOutcome<Long>>> batch = group.agent(2).submitInOrder(
+            new CommandId(session, 1), List.of(new byte[] {0}, new byte[] {1}, new byte[32 << 20], new byte[1]), LONG);
+        assertEquals(3, batch.size());
+        assertEquals(new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.TOO_LARGE), batch.getLast().resultNow());
+        await(batch.get(1)).orElseThrow();
+        assertApplied(2);
+    }
+
+    @Test
     void aMemberTakesTheAttemptsOfAStreamElsewhere() {
         start(MemoryStorage::foundedToday);
         final long session = await(group.agent(1).openSession(LONG)).orElseThrow();

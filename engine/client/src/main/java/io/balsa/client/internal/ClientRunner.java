@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -31,6 +34,7 @@ public final class ClientRunner implements AutoCloseable {
 
     private final RequestLink link;
     private final ClientAgent agent;
+    private final GatheringExecutor futures;
     private final Thread timer;
     private final long startedNs = System.nanoTime();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -43,7 +47,18 @@ public final class ClientRunner implements AutoCloseable {
     public ClientRunner(RequestLink link, List<Endpoint> addresses, String group) {
         this.link = link;
         agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs);
+        futures = new GatheringExecutor(new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()),
+            pool -> {
+                final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
+                thread.setName(group + "-client-future");
+                return thread;
+            }, null, true));
         timer = Thread.ofPlatform().daemon().name(group + "-client-timer").start(this::keepTime);
+    }
+
+    /** Returns what completes the callers' futures. Its threads end when idle, so it works after {@link #close} too. */
+    public Executor futures() {
+        return futures;
     }
 
     /**
@@ -114,6 +129,7 @@ public final class ClientRunner implements AutoCloseable {
     }
 
     private void runAgent() {
+        futures.gather();
         try {
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 task.run();
@@ -123,6 +139,7 @@ public final class ClientRunner implements AutoCloseable {
             wakes.incrementAndGet();
             tasks.add(() -> agent.end("the client has stopped: " + e + "; open another"));
         }
+        futures.release();
         final long dueNs = agent.dueNs();
         if (dueNs < timerDueNs.get()) {
             timerDueNs.set(dueNs);

@@ -85,17 +85,10 @@ public final class CommandDesk<R extends @Nullable Object> {
     }
 
     private CompletableFuture<Result> submit(CommandId first, List<byte[]> batch) {
-        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(batch.size());
-        for (final byte[] command : batch) {
-            final CommandId id =
-                new CommandId(first.session(), first.sequence() + outcomes.size(), first.firstUnanswered());
-            final CompletableFuture<SubmitOutcome<R>> outcome = member.submitInOrder(id, command, timeout);
-            outcomes.add(outcome);
-            if (outcome.isDone() && outcome.resultNow() instanceof SubmitOutcome.Rejected) {
-                break; // the group would pass over the rest
-            }
-        }
-        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = member.submitInOrder(first, batch, timeout);
+        return outcomes.getLast() // mostly the others have ended before it, and need no action of their own
+            .thenCompose(last -> CompletableFuture.allOf(
+                outcomes.stream().filter(outcome -> !outcome.isDone()).toArray(CompletableFuture<?>[]::new)))
             .thenCompose(all -> outcomes.stream()
                 .anyMatch(outcome -> isUnknown(outcome.resultNow(), SubmitOutcome.Cause.REPLY_GONE))
                     ? resultAtAppliedIndex(outcomes) : completedFuture(result(outcomes, 0)));

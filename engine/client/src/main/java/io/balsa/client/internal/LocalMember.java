@@ -1,6 +1,7 @@
 package io.balsa.client.internal;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -32,7 +33,8 @@ public interface LocalMember<R extends @Nullable Object> {
     int streamWindow();
 
     /** As {@link RaftNode#submitInOrder}. */
-    CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout);
+    List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
+                                                            Duration timeout);
 
     /** As {@link RaftNode#feedAsync}. */
     CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout);
@@ -66,8 +68,9 @@ public interface LocalMember<R extends @Nullable Object> {
             }
 
             @Override
-            public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
-                return node.submitInOrder(id, command, timeout);
+            public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
+                                                                           Duration timeout) {
+                return node.submitInOrder(first, commands, timeout);
             }
 
             @Override

@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the attempts of one {@link StreamAgent} to the ports. A command leaves at once while few batches are under
- * way; otherwise it waits for the next answer, and leaves together with all that came meanwhile.
+ * way; otherwise it waits for the next answer or for many more commands, and leaves with all that came meanwhile.
  */
 final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Route<R> {
-    private static final int MOST_BATCHES = 4;
+    private static final int FEW_BATCHES = 4;
+    private static final int MOST_BATCHES = 8;
+    /** So many commands are worth a request of their own, so the members work on them while the caller goes on. */
+    private static final int MANY_COMMANDS = 256;
     /** A batch is closed at this length, so that one command of any allowed length still fits behind the others. */
     private static final int BATCH_BYTES = 128 << 10;
     /** For the request that a closing stream sends last, which is only an offer. */
@@ -68,7 +71,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
             // a session that has just been taken lets commands go
         }
         underWay.removeIf(this::isOver);
-        while (underWay.size() < MOST_BATCHES && !unsent.isEmpty()) {
+        while (!unsent.isEmpty() && underWay.size() < (unsent.size() < MANY_COMMANDS ? FEW_BATCHES : MOST_BATCHES)) {
             sendBatch();
         }
         return agent.hasEnded();

@@ -284,6 +284,20 @@ class ClientAgentTest {
     }
 
     @Test
+    void manyCommandsLeaveWithoutWaitingForTheAnswersToAFew() {
+        final StreamAgent<String> stream = stream();
+        for (int i = 0; i < 4 + 255; i++) {
+            submit(stream, "one");
+            agent.doWork();
+        }
+        assertEquals(4, asked.size());
+        final CompletableFuture<SubmitOutcome<String>> last = submit(stream, "last");
+        agent.doWork();
+        assertEquals(5, asked.size());
+        assertEquals("last", await(last).join().orElseThrow());
+    }
+
+    @Test
     void anExpiredSessionEndsTheStream() {
         final StreamAgent<String> stream = stream();
         a.outcomes = (id, command) -> new SubmitOutcome.Unknown<>(Cause.SESSION_EXPIRED);

@@ -105,10 +105,20 @@ final class ScriptedMember implements LocalMember<String> {
     }
 
     @Override
-    public CompletableFuture<SubmitOutcome<String>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
-        submitted.add(id);
-        commands.add(command);
-        return commandsHang ? new CompletableFuture<>() : completedFuture(outcomes.apply(id, command));
+    public List<CompletableFuture<SubmitOutcome<String>>> submitInOrder(CommandId first, List<byte[]> batch,
+                                                                        Duration timeout) {
+        final List<CompletableFuture<SubmitOutcome<String>>> made = new ArrayList<>();
+        for (final byte[] command : batch) {
+            final CommandId id =
+                new CommandId(first.session(), first.sequence() + made.size(), first.firstUnanswered());
+            submitted.add(id);
+            commands.add(command);
+            made.add(commandsHang ? new CompletableFuture<>() : completedFuture(outcomes.apply(id, command)));
+            if (made.getLast().getNow(null) instanceof SubmitOutcome.Rejected) {
+                break;
+            }
+        }
+        return made;
     }
 
     @Override

@@ -165,8 +165,9 @@ final class SimPorts<R> {
         }
 
         @Override
-        public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
-            return agent.submitInOrder(id, command, timeout);
+        public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
+                                                                       Duration timeout) {
+            return agent.submitInOrder(first, commands, timeout);
         }
 
         @Override
