@@ -46,6 +46,7 @@ final class SendingSocket extends SendChannelEndpoint {
     @Override
     public void registerForSend(NetworkPublication publication) {
         super.registerForSend(publication);
+        sockets.publications.put(publication.sessionId(), publication);
         sockets.flows.add(publication, path);
         leavesHost = sockets.flows.sending(publication.sessionId()) != null;
     }
@@ -53,6 +54,7 @@ final class SendingSocket extends SendChannelEndpoint {
     @Override
     public void unregisterForSend(NetworkPublication publication) {
         super.unregisterForSend(publication);
+        sockets.publications.remove(publication.sessionId(), publication);
         sockets.flows.remove(publication);
     }
 
