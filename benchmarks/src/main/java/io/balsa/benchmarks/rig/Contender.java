@@ -41,7 +41,8 @@ enum Contender {
         + "a snapshot every 100,000 entries, called in the leader's process; without writes its reads ask no follower, "
         + "so they never count as best"),
     RATISCLIENT("Ratis 3.3.0, ordered client", "as Ratis, over gRPC without TLS, which its asynchronous client needs; "
-        + "processes only"),
+        + "a start for each load, with twice the warm-up and 1 ms between appends for each 50 outstanding; one append "
+        + "under way, one thread for requests; processes only"),
     ETCD("etcd", "as installed, one gRPC connection to the leader (sockets: one for each operation under way); always "
         + "processes, always forced"),
     REDIS("redis-server", "alone, not replicated, appendfsync always; sockets only");

@@ -87,6 +87,14 @@ final class RatisMember implements Member {
         NettyConfigKeys.Server.setPort(properties, Ports.of(id, 0));
         GrpcConfigKeys.Server.setHost(properties, Ports.host(id));
         GrpcConfigKeys.Server.setPort(properties, Ports.of(id, 0));
+        if (rpc == SupportedRpcType.GRPC) {
+            // One ordered client's requests run one after the other, so more threads only take turns.
+            GrpcConfigKeys.Server.setAsyncRequestThreadPoolCached(properties, false);
+            GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 1);
+            RaftServerConfigKeys.ThreadPool.setClientCached(properties, false);
+            RaftServerConfigKeys.ThreadPool.setClientSize(properties, 1);
+            GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 1);
+        }
         RaftServerConfigKeys.setStorageDir(properties, List.of(setting.home(id).toFile()));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !setting.forced());
         RaftServerConfigKeys.Log.setForceSyncNum(properties, MOST_ENTRIES_OF_A_FORCE);

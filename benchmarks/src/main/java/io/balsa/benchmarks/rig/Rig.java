@@ -31,6 +31,8 @@ public final class Rig {
     private static final int LONGEST_JOB_MINUTES = 10;
     /** A job at the sockets warms up for each of PING, SET and GET. */
     private static final int MOST_WARM_UPS = 3;
+    /** Ratis pauses between two appends for a millisecond for each so many outstanding commands. */
+    private static final int RATIS_COMMANDS_PER_MS = 50;
     private static final int EX_UNAVAILABLE = 69;
     private static final int CLEAN_UP_MS = 5_000;
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -128,6 +130,8 @@ public final class Rig {
                 for (boolean forced : plan.durable()) {
                     if (layout == Layout.HOSTS) {
                         plan.hosts().narrowed(system).forEach(more -> jobs.add(new Job(system, layout, forced, more)));
+                    } else if (system == Contender.RATISCLIENT && system.can(layout, forced)) {
+                        plan.outstanding().forEach(width -> jobs.add(new Job(system, layout, forced, ofRatis(width))));
                     } else if (system.can(layout, forced)) {
                         jobs.add(new Job(system, layout, forced, List.of()));
                     }
@@ -138,6 +142,17 @@ public final class Rig {
             }
         }
         return jobs;
+    }
+
+    /**
+     * Returns the options with which Ratis's client serves one load best. A narrow load needs its entries sent at once.
+     * Under a wide one, appends of one or two entries would take all processors. Its code takes long to compile.
+     */
+    private List<String> ofRatis(int width) {
+        final String pause = "-Draft.server.log.appender.wait-time.min=" + width / RATIS_COMMANDS_PER_MS + "ms";
+        return List.of("--outstanding", String.valueOf(width), "--warmup", String.valueOf(2 * plan.warmNs() / 1e9),
+            "--warmup-cap", String.valueOf(2 * plan.warmCapNs() / 1e9),
+            "--jvm", pause + ' ' + String.join(" ", plan.jvmOptions()));
     }
 
     /** A system that fails says so, and the others go on. */
@@ -211,7 +226,7 @@ public final class Rig {
         if (!plan.rates().isEmpty()) {
             command.add(Safepoints.option(memory));
         }
-        command.addAll(plan.jvmOptions());
+        command.addAll(Plan.parse(Stream.concat(args.stream(), job.options().stream()).toList()).jvmOptions());
         command.addAll(List.of("-Djava.io.tmpdir=" + scratch, "-Drig.etcd=" + System.getProperty("rig.etcd", ""),
             "-Drig.balsa=" + System.getProperty("rig.balsa", ""),
             "-D" + Ports.PROPERTY + '=' + Ports.firstFor(ProcessHandle.current().pid()), "-cp",

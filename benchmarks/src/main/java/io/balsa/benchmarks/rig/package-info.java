@@ -108,8 +108,9 @@
  * {@code LINEARIZABLE}, but {@code ReadIndexHeartbeats} asks the followers only once for each commit index: the table
  * of reads shows it, and never takes it for the best peer.
  * <li>{@code ratisclient}, {@code RaftClient.async().send}: the same settings over gRPC, which the asynchronous client
- * needs, and a window above the load in the place of 100. gRPC's own settings are the defaults; the servers take
- * others as in {@code --jvm -Draft.grpc.server.async.request.thread.pool.size=2}.
+ * needs, and a window above the load in the place of 100. Each load has its own start, with twice the warm-up and a
+ * {@code wait-time.min} of 1 ms for each 50 outstanding commands. One append is under way, and the pools for requests
+ * have one thread. The servers take other settings as in {@code --jvm -Draft.server.log.appender.wait-time.min=5ms}.
  * <li>etcd, from the PATH or {@code ETCD}: {@code Put} and linearizable {@code Range} over gRPC at the leader.
  * <li>redis-server: one process, {@code appendfsync always}, no snapshots.
  * </ul>
