@@ -71,7 +71,7 @@ public final class RequestLink implements AutoCloseable {
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
-    /** Free only while the loop sleeps. Whoever takes it may use the loop's state, and the loop waits for its return. */
+    /** Free only while the loop sleeps. Its holder may use the state of the loop, which waits for its return. */
     private final Semaphore asleep = new Semaphore(0);
     private Map<ClientKey, ClientGrant> admitted = Map.of();
     private long nextId = new SecureRandom().nextLong() >>> 1;
