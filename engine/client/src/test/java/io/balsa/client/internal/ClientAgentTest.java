@@ -236,7 +236,7 @@ class ClientAgentTest {
             agent.doWork();
         }
         await(outcomes.getLast());
-        assertEquals(5, asked.size());
+        assertEquals(8, asked.size()); // four single commands, three batches of 256, and the rest
         assertEquals(LongStream.rangeClosed(1, StreamAgent.WINDOW).boxed().toList(),
             a.submitted.stream().map(CommandId::sequence).toList());
         IntStream.range(0, outcomes.size()).forEach(i -> assertEquals("c" + i, outcomes.get(i).join().orElseThrow()));
