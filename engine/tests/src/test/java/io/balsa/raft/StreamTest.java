@@ -227,8 +227,9 @@ class StreamTest {
         final RaftAgent<Long> leader = slow.elect(1);
         slow.runsFor(2_000);
         assertEquals(5, leader.leadership().level());
-        leader.takeSnapshot();
+        final CompletableFuture<?> snapshot = leader.takeSnapshot();
         slow.runsUntil(() -> slow.log(1).firstIndex() > 2, "the log has lost its front");
+        assertTrue(snapshot.isDone());
         slow.restarts(3, ExactlyOnce.of(new Ledger(0), Codec.LONG),
             storage -> storage.wipedAs(Storage.Standing.FOLLOWER));
         slow.offLoop(3).hold();

@@ -163,7 +163,7 @@ class DispatcherTest {
     @Tag("fuzz")
     void malformedAnswersAreRefused() {
         fuzz("answers", PortAnswer::decode, member.ask(ClientGrant.WITHOUT_KEYS, QUERY).resultNow());
-        fuzz("opened", StreamMessages::readOpened, StreamMessages.opened(new StreamMessages.Opened(7, 4096)));
+        fuzz("opened", StreamMessages::readOpened, StreamMessages.opened(new StreamMessages.Opened(7, 4096, 1_024)));
         fuzz("results", bytes -> Arrays.toString(QueryMessages.readResult(bytes)), QueryMessages.result(new byte[3]));
         fuzz("replies", StreamMessages::readReplies, StreamMessages.replies(
             new StreamMessages.Replies(List.of(new Reply(3, Reply.Kind.VALUE, new byte[5]), Reply.LOST), true)));
