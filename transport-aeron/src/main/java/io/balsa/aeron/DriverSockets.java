@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.NetworkPublication;
 import io.aeron.protocol.SetupFlyweight;
 import io.balsa.aeron.internal.seal.Gates;
-import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * Gives a media driver {@link SendingSocket}s and {@link ListeningSocket}s, and holds what they share. The driver moves
@@ -25,8 +23,6 @@ final class DriverSockets {
     private final Optional<LinkFaults> faults;
     /** The checks whose peer does not answer; mostly none. */
     final List<PortCheck> watching = new ArrayList<>();
-    /** By session id. */
-    final Int2ObjectHashMap<NetworkPublication> publications = new Int2ObjectHashMap<>();
     private Optional<ConnectionCap> cap = Optional.empty();
     private long batch;
     private boolean trustsBell;

@@ -5,13 +5,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.AeronException;
@@ -137,36 +135,6 @@ final class EmbeddedAeron implements AutoCloseable {
     /** Sleeps until a datagram comes, a flow's timer is due, {@link #wake} is called, or the time runs out. */
     void await(long timeoutNs) {
         sockets.bell.await(Math.min(timeoutNs, sockets.flows.restNs(clock.nanoTime())));
-    }
-
-    /** As above. Meanwhile {@code asleep} has a permit, whose holder may call {@link #sendAtOnce}. */
-    void await(long timeoutNs, Semaphore asleep) {
-        final long restNs = sockets.flows.restNs(clock.nanoTime());
-        asleep.release();
-        try {
-            sockets.bell.await(Math.min(timeoutNs, restNs));
-        } finally {
-            asleep.acquireUninterruptibly();
-        }
-    }
-
-    /**
-     * Sends the next datagram of one publication while the driver's thread sleeps, and reads no socket. It ends that
-     * sleep unless all has left for this host: towards another, a loss needs the timers of its {@link SendFlow}.
-     */
-    void sendAtOnce(int sessionId) {
-        final NetworkPublication publication = sockets.publications.get(sessionId);
-        final long nowNs = driver.context().nanoClock().nanoTime();
-        clock.update(nowNs);
-        try {
-            if (publication != null && PublicationTurn.send(publication, nowNs) > 0
-                && sockets.flows.sending(sessionId) == null && PublicationTurn.send(publication, nowNs) == 0) {
-                return;
-            }
-        } catch (RuntimeException e) { // as in a turn of the driver, which tries again
-            errors.onError(e);
-        }
-        wake();
     }
 
     /** Ends the sleep, or the next one. Any thread. */

@@ -6,14 +6,12 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What goes to one other end of {@link RequestLink}: parts wait here until they are taken. One thread at a time. */
+/** What goes to one other end of {@link RequestLink}: parts wait here until they are taken. Loop thread only. */
 final class LinkPeer {
     /** After this long the asker has asked again. */
     static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);
     /** A frame goes whole into one message of Aeron's. */
     private static final int PART = BufferPlan.MAX_CONTROL_FRAME - LinkFrame.HEADER;
-    /** Such a message fits one datagram on every path. */
-    private static final int SHORT = 1024;
     /** What a waiting part takes on the heap beside its payload. */
     private static final int PART_OVERHEAD = 96;
 
@@ -44,12 +42,6 @@ final class LinkPeer {
             heldBytes += length + PART_OVERHEAD;
             from += length;
         } while (from < message.length);
-    }
-
-    /** Sends a short message without a turn of the driver, unless others wait. Returns whether it was taken. */
-    boolean sendAtOnce(long id, int kind, int ownPort, byte[] message) {
-        return message.length <= SHORT && !isWaiting() && outbound.isAnswered()
-            && outbound.sendAtOnce(LinkFrame.part(id, kind, ownPort, message, 0, message.length));
     }
 
     /**

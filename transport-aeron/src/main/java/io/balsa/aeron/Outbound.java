@@ -23,7 +23,6 @@ final class Outbound {
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
     private static final long ANSWERED = Long.MIN_VALUE;
 
-    private final EmbeddedAeron aeron;
     private final Aeron client;
     private final Flows flows;
     private final TermChange termChange;
@@ -47,7 +46,6 @@ final class Outbound {
      *                 system call in every turn of the loop, and its log takes memory
      */
     Outbound(EmbeddedAeron aeron, int streamId, boolean onDemand, FrameCounters counters) {
-        this.aeron = aeron;
         client = aeron.client();
         flows = aeron.sockets().flows;
         termChange = new TermChange(client, flows, streamId, aeron.nowNs());
@@ -206,15 +204,6 @@ final class Outbound {
             position = publication.offer(buffer, offset, length);
         }
         return position > 0 ? accepted() : refused(position);
-    }
-
-    /** Offers a frame, and sends it as {@link EmbeddedAeron#sendAtOnce} does. Returns whether it was accepted. */
-    boolean sendAtOnce(DirectBuffer frame) {
-        final boolean isAccepted = offer(frame, 0, frame.capacity()) == Transport.ACCEPTED;
-        if (isAccepted) {
-            aeron.sendAtOnce(publication.sessionId());
-        }
-        return isAccepted;
     }
 
     private int accepted() {

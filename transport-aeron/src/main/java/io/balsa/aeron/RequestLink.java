@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -71,8 +70,6 @@ public final class RequestLink implements AutoCloseable {
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
-    /** Free only while the loop sleeps. Its holder may use the state of the loop, which waits for its return. */
-    private final Semaphore asleep = new Semaphore(0);
     private Map<ClientKey, ClientGrant> admitted = Map.of();
     private long nextId = new SecureRandom().nextLong() >>> 1;
     /** When a long message was last seen on its way. */
@@ -262,40 +259,10 @@ public final class RequestLink implements AutoCloseable {
     }
 
     private void send(Outgoing message) {
-        if (asleep.tryAcquire()) {
-            try {
-                if (running && outgoing.isEmpty() && sendAtOnce(message)) {
-                    return;
-                }
-            } finally {
-                asleep.release();
-            }
-        }
         outgoing.add(message);
         if (Thread.currentThread() != thread) { // the loop looks at the queue before it sleeps
             aeron.wake();
         }
-    }
-
-    /** Sends a short message on the caller's thread, which saves waking the loop. Returns whether it was taken. */
-    private boolean sendAtOnce(Outgoing message) {
-        return switch (message) {
-            case Question question -> {
-                final LinkPeer peer = peers.get(new Route(streams.own(), question.whom));
-                // The loop must wake by itself before the question's time is over.
-                final boolean taken = peer != null && question.timeout.toNanos() > LONGEST_SLEEP_NS
-                    && peer.sendAtOnce(++nextId, 0, address.port(), question.bytes);
-                if (taken) {
-                    questions.put(nextId, question);
-                }
-                yield taken;
-            }
-            case Answer answer -> {
-                final LinkPeer peer = peers.get(answer.route);
-                yield peer != null && !answer.route.stream.isClosed()
-                    && peer.sendAtOnce(answer.id, LinkFrame.ANSWER, address.port(), answer.bytes);
-            }
-        };
     }
 
     private void run() {
@@ -344,7 +311,7 @@ public final class RequestLink implements AutoCloseable {
                 transferredWithNs.values().removeIf(seenNs -> nowNs - seenNs >= TRANSFER_PAUSE_NS);
             }
             if (work == 0 && outgoing.isEmpty()) {
-                aeron.await(sleepNs(nowNs), asleep);
+                aeron.await(sleepNs(nowNs));
                 Thread.interrupted(); // with the mark no wait would last
             }
         }

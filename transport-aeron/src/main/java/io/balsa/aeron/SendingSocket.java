@@ -46,7 +46,6 @@ final class SendingSocket extends SendChannelEndpoint {
     @Override
     public void registerForSend(NetworkPublication publication) {
         super.registerForSend(publication);
-        sockets.publications.put(publication.sessionId(), publication);
         sockets.flows.add(publication, path);
         leavesHost = sockets.flows.sending(publication.sessionId()) != null;
     }
@@ -54,7 +53,6 @@ final class SendingSocket extends SendChannelEndpoint {
     @Override
     public void unregisterForSend(NetworkPublication publication) {
         super.unregisterForSend(publication);
-        sockets.publications.remove(publication.sessionId(), publication);
         sockets.flows.remove(publication);
     }
 

@@ -24,7 +24,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -87,28 +86,6 @@ final class RequestLinkTest {
             }
             for (int i = 0; i < 200; i++) {
                 assertEquals("q" + i, text(answers.get(i).get()));
-            }
-        }
-    }
-
-    @Test
-    void aeronLetsCallersSendOnTheirOwnThreads() {
-        assertTrue(PublicationTurn.isAvailable());
-    }
-
-    @Test
-    void shortQuestionsKeepTheirPlaceAmongLongOnesAlsoFromAnInterruptedThread() throws Exception {
-        final AtomicInteger arrived = new AtomicInteger();
-        try (RequestLink server = open(0, (request, reply) -> reply.send(bytes("" + arrived.getAndIncrement())));
-             RequestLink client = open(0, RequestHandler.NONE)) {
-            for (int first = 0; first < 600; first += 3) {
-                Thread.currentThread().interrupt();
-                final List<CompletableFuture<byte[]>> answers = Stream.of(1, 20_000, 1)
-                    .map(length -> client.ask(server.address(), new byte[length], PATIENCE)).toList();
-                assertTrue(Thread.interrupted());
-                for (int i = 0; i < answers.size(); i++) {
-                    assertEquals("" + (first + i), text(answers.get(i).get()));
-                }
             }
         }
     }
