@@ -108,7 +108,7 @@ public final class RaftAgent<R> {
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
                                                                    Duration timeout) {
         final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(commands.size());
-        for (final byte[] command : commands) {
+        for (final byte[] command : List.copyOf(commands)) { // refuses a null before any command is under way
             final CommandId id =
                 new CommandId(first.session(), first.sequence() + outcomes.size(), first.firstUnanswered());
             final CompletableFuture<SubmitOutcome<R>> outcome = submitInOrder(id, command, timeout);

@@ -3,6 +3,7 @@ package io.balsa.client.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import org.jspecify.annotations.Nullable;
@@ -35,22 +36,38 @@ final class GatheringExecutor implements Executor {
         }
     }
 
-    /** Passes on what the calling thread has gathered. */
+    /** Passes on what the calling thread has gathered. Where the pool has no thread, the caller runs it. */
     void release() {
         gatherer = null;
         if (!gathered.isEmpty()) {
             final Runnable[] tasks = gathered.toArray(Runnable[]::new);
             gathered.clear();
-            pool.execute(() -> runFrom(new AtomicInteger(), tasks));
+            final AtomicInteger next = new AtomicInteger();
+            if (!offer(next, tasks)) {
+                runRest(next, tasks);
+            }
         }
     }
 
     private void runFrom(AtomicInteger next, Runnable[] tasks) {
-        int place = next.getAndIncrement();
-        if (place < tasks.length - 1) { // a caller's action may wait for a later future, so another thread can go on
-            pool.execute(() -> runFrom(next, tasks));
+        if (next.get() < tasks.length - 1) { // a caller's action may wait for a later future, so another can go on
+            offer(next, tasks);
         }
-        for (; place < tasks.length; place = next.getAndIncrement()) {
+        runRest(next, tasks);
+    }
+
+    /** Returns false where the pool cannot start a thread. */
+    private boolean offer(AtomicInteger next, Runnable[] tasks) {
+        try {
+            pool.execute(() -> runFrom(next, tasks));
+            return true;
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            return false;
+        }
+    }
+
+    private static void runRest(AtomicInteger next, Runnable[] tasks) {
+        for (int place = next.getAndIncrement(); place < tasks.length; place = next.getAndIncrement()) {
             tasks[place].run();
         }
     }

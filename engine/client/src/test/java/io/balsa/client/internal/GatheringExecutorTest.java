@@ -42,6 +42,17 @@ class GatheringExecutorTest {
     }
 
     @Test
+    void aPoolWithoutThreadsLeavesTheTasksToTheCaller() {
+        final GatheringExecutor starved = new GatheringExecutor(task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        });
+        starved.gather();
+        List.of(1, 2, 3).forEach(number -> starved.execute(() -> ran.add(number)));
+        starved.release();
+        assertEquals(List.of(1, 2, 3), ran);
+    }
+
+    @Test
     void tasksOfOtherThreadsAndOtherTimesPassAtOnce() throws InterruptedException {
         executor.gather();
         Thread.ofPlatform().start(() -> executor.execute(() -> ran.add(1))).join();
