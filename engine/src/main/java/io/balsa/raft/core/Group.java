@@ -41,6 +41,7 @@ final class Group {
         this.configurations = configurations;
         this.effects = effects;
         rows.register(row -> memberRows &= ~(1L << row));
+        rows.register(row -> preferredRows &= ~(1L << row));
         count();
         promise.make(leaseNs); // the run before this one may have promised just now
     }

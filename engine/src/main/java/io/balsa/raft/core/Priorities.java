@@ -38,6 +38,7 @@ final class Priorities implements Rows.Table {
 
     @Override
     public void clear(int row) {
+        watchedRows &= ~(1L << row);
         readySinceNs[row] = NOT_READY;
         waitNs[row] = firstWaitNs;
     }
