@@ -26,6 +26,7 @@ class LeaseExampleTest {
     @Test
     void bothOutlastASnapshotAndARestart(@TempDir Path dir) throws InterruptedException {
         final Tally tally = new Tally();
+        final long lastIndex;
         try (TypedNode<Add, Long> node = TypedNode.start(BalsaNode.development(dir), tally)) {
             node.submit(new Add("ada", 5), timeout).orElseThrow();
             ChangeOutcome preferred = node.raft().setPriorities(Map.of(0, 2), timeout); // by id; all others have 0

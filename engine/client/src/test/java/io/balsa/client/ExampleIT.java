@@ -39,7 +39,7 @@ class ExampleIT {
     void aPlainMavenProjectBuildsAndRuns() throws IOException, InterruptedException {
         final String said =
             build("engine/example", Stream.concat(LIBRARIES.stream(), Stream.of("engine/client")).toList(), "test");
-        assertTrue(said.contains("Tests run: 12, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 14, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     @Test
@@ -55,7 +55,7 @@ class ExampleIT {
     @Tag("rocksdb")
     void aBankOnRocksDbBuildsAndRuns() throws IOException, InterruptedException {
         final String said = build("engine/example/rocksdb", LIBRARIES, "test");
-        assertTrue(said.contains("Tests run: 10, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 12, Failures: 0, Errors: 0, Skipped: 0"), said);
     }
 
     /** Prints the figures of docs/state-on-disk.md. */
