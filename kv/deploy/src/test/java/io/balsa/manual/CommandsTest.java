@@ -92,7 +92,8 @@ final class CommandsTest {
     }
 
     private static void parseRig(List<String> arguments) throws Exception {
-        final String ofTheLauncher = "(growth \\S+|reads) \\d+|pause (persistent|copied)( \\d+){0,3}|young( \\d+)?";
+        final String ofTheLauncher =
+            "(growth \\S+|reads) \\d+|pause (persistent|copied)( \\d+){0,3}|young( \\d+)?|lease";
         if (!String.join(" ", arguments).matches(ofTheLauncher)) {
             method("benchmarks.rig.Plan", "parse", List.class).invoke(null, arguments);
         }
