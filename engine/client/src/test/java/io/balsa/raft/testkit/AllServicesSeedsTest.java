@@ -103,6 +103,11 @@ class AllServicesSeedsTest {
         simulationOf(1_000_167).run(1_000_167);
     }
 
+    @Test
+    void aLateGreetingOfAWipedLearnerLeavesItsSuccessorTheSeat() {
+        simulationOf(4_066_048).run(4_066_048);
+    }
+
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */
     @Test
     @Tag("soak")

@@ -49,6 +49,9 @@ public final class Seats implements Rows.Table {
     /** Since when the directory in each row has asked this node, as leader of that term, for another one's seat. */
     private final long[] askedNs = new long[Rows.MAX];
     private final long[] askedInTerm = new long[Rows.MAX];
+    /** The directory that had each row before the present one, and whether the present one had it before that. */
+    private final long[] formerStore = new long[Rows.MAX];
+    private final boolean[] hasReturned = new boolean[Rows.MAX];
     private final long electionTimeoutNs;
 
     /**
@@ -92,6 +95,8 @@ public final class Seats implements Rows.Table {
         trustedStore[row] = Links.UNKNOWN;
         askedNs[row] = 0;
         askedInTerm[row] = 0;
+        formerStore[row] = Links.UNKNOWN;
+        hasReturned[row] = false;
     }
 
     /** Returns what this node's greetings say of its own directory. */
@@ -105,6 +110,8 @@ public final class Seats implements Rows.Table {
     void onHello(int row, Claim claim) {
         if (claim == null || claims[row] == null || claim.store() != claims[row].store()) {
             askedInTerm[row] = 0;
+            hasReturned[row] = claim != null && claim.store() == formerStore[row];
+            formerStore[row] = claims[row] == null ? Links.UNKNOWN : claims[row].store();
         }
         claims[row] = claim;
     }
@@ -125,12 +132,17 @@ public final class Seats implements Rows.Table {
     }
 
     /**
-     * Returns whether a leader must put off the naming that this peer asks for. A directory that votes already may be
-     * a former one that has taken the row first, so the member gets the time to take it back.
+     * Returns whether a leader must put off the naming that this peer asks for. A directory that votes already, or
+     * that has had the row before, may be a former one that has taken the row, as by a late greeting. So the member
+     * gets the time to take it back.
      */
     boolean awaitsHolder(int row, long nowNs) {
-        if (claims[row] == null || !claims[row].votes() || credentials.wish(row) != Wish.TO_BE_NAMED
-            || !credentials.namesAnother(row, claims[row].store())) {
+        final Claim claim = claims[row];
+        if (claim == null || !credentials.namesAnother(row, claim.store())) {
+            return false;
+        }
+        final boolean votesAlready = claim.votes() && credentials.wish(row) == Wish.TO_BE_NAMED;
+        if (!votesAlready && !hasReturned[row]) {
             return false;
         }
         if (askedInTerm[row] != core.currentTerm()) {
