@@ -74,13 +74,14 @@ final class TrialStepsTest implements Trials.Driver {
     }
 
     @BeforeEach
-    void activate() {
+    void activate() throws Exception {
         cluster.tellTime(START, START);
         cluster.level = Levels.PIPELINED_SCRIPTS;
         session = ((KvReply.Int) reply(route.submit(new Call.OpenSession()))).value();
         final Attempt first = submit(script("return 1"));
         stepUntilPause();
         reply(first);
+        cluster.awaitIdle(); // the reply comes before the trials learn that nothing is under way
     }
 
     @AfterEach
@@ -116,10 +117,11 @@ final class TrialStepsTest implements Trials.Driver {
         cluster.awaitIdle();
     }
 
-    private void fill(int keys) {
+    private void fill(int keys) throws Exception {
         for (int i = 0; i < keys; i++) {
             reply(submit(command(OpCode.SET, "k" + i, LONG)));
         }
+        cluster.awaitIdle();
     }
 
     private void assertWaitsForTheCommit(String text, long expected) throws Exception {
