@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Talks to a process that prints "ready", answers each line with a line, and ends with its input. */
-final class Child implements AutoCloseable {
+public final class Child implements AutoCloseable {
     static final String READY = "ready";
 
     private final String name;
@@ -25,7 +25,7 @@ final class Child implements AutoCloseable {
     }
 
     /** Runs a command to its end. A failure carries the first line of its output. */
-    static void run(List<String> command, String input) throws IOException {
+    public static void run(List<String> command, String input) throws IOException {
         final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (Writer in = process.outputWriter(StandardCharsets.UTF_8)) {
             in.write(input);

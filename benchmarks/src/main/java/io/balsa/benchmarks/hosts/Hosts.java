@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -132,6 +133,11 @@ public final class Hosts implements AutoCloseable {
         emulator.ask("link " + link.bytesPerSecond() * Byte.SIZE + " " + link.roundTripNs() / 2 + " " + link.loss()
             + " " + link.queueBytes());
         route("dev wire");
+    }
+
+    /** Drops all that a host sends to these others over the link, in place of its former cut. An empty cut mends it. */
+    public void cut(int from, Collection<Integer> unreachable) throws IOException {
+        emulator.ask("cut " + from + " " + unreachable.stream().mapToLong(to -> 1L << to).reduce(0, (a, b) -> a | b));
     }
 
     /** Lets the kernel alone carry all further packets, uncounted, as on loopback. Needs {@link #connectCaller}. */

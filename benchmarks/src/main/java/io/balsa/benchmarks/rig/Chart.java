@@ -5,15 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.IntFunction;
 
-/** Lines over logarithmic axes, as SVG. */
-final class Chart {
+/** Draws lines over logarithmic axes or over time, as SVG. */
+public final class Chart {
     private static final int WIDTH = 460;
+    private static final int WIDTH_OVER_TIME = 1100;
     private static final int HEIGHT = 400;
     private static final int LEFT = 70;
     private static final int TOP = 60;
-    private static final int PLOT_WIDTH = WIDTH - LEFT - 20;
     private static final int PLOT_HEIGHT = HEIGHT - TOP - 50;
     private static final int LEGEND_LINE = 18;
     private static final List<String> COLOURS =
@@ -21,41 +20,68 @@ final class Chart {
 
     private final String yTitle;
     private final String xTitle;
-    private final IntFunction<String> xLabels;
+    private final Axes axes;
+    private final List<Band> bands = new ArrayList<>();
     private final Map<String, List<Point>> lines = new LinkedHashMap<>();
     private final Map<String, Double> levels = new LinkedHashMap<>();
 
     private record Point(double x, double y) {
     }
 
-    private record Scale(double low, double high) {
+    private record Band(String name, int lane, double from, double to) {
+    }
+
+    /** An axis with the ticks {@code low} to {@code high}: multiples of {@code step}, or for 0 powers of ten. */
+    private record Scale(int low, int high, double step) {
         /** From the power of ten at or below the least to that at or above the greatest. */
         static Scale around(List<Double> values) {
             final double least = values.stream().mapToDouble(Double::doubleValue).min().orElse(1);
             final double greatest = values.stream().mapToDouble(Double::doubleValue).max().orElse(10);
-            final double low = Math.floor(Math.log10(least));
-            return new Scale(low, Math.max(low + 1, Math.ceil(Math.log10(greatest))));
+            final int low = (int) Math.floor(Math.log10(least));
+            return new Scale(low, Math.max(low + 1, (int) Math.ceil(Math.log10(greatest))), 0);
+        }
+
+        /** From zero to the greatest, in at most ten round steps. */
+        static Scale fromZero(List<Double> values) {
+            final double greatest = Math.max(1, values.stream().mapToDouble(Double::doubleValue).max().orElse(1));
+            final double power = Math.pow(10, Math.ceil(Math.log10(greatest)) - 1);
+            final double step = greatest / power <= 2 ? power / 5 : greatest / power <= 5 ? power / 2 : power;
+            return new Scale(0, (int) Math.ceil(greatest / step), step);
+        }
+
+        double at(int tick) {
+            return step == 0 ? Math.pow(10, tick) : tick * step;
         }
 
         double of(double value) {
-            return (Math.log10(value) - low) / (high - low);
+            return ((step == 0 ? Math.log10(value) : value / step) - low) / (high - low);
+        }
+
+        String label(int tick) {
+            return step == 0 ? number(tick) : String.format(Locale.ROOT, step < 1 ? "%.1f" : "%,.0f", at(tick));
         }
     }
 
+    private enum Axes { LOGARITHMIC, PERCENTILES, LOGARITHMIC_OVER_TIME, LINEAR_OVER_TIME }
+
     Chart(String yTitle, String xTitle) {
-        this(yTitle, xTitle, Chart::number);
+        this(yTitle, xTitle, Axes.LOGARITHMIC);
     }
 
-    private Chart(String yTitle, String xTitle, IntFunction<String> xLabels) {
+    private Chart(String yTitle, String xTitle, Axes axes) {
         this.yTitle = yTitle;
         this.xTitle = xTitle;
-        this.xLabels = xLabels;
+        this.axes = axes;
+    }
+
+    /** Returns a wide chart whose horizontal axis is linear and begins at zero. */
+    public static Chart overTime(String yTitle, String xTitle, boolean logarithmic) {
+        return new Chart(yTitle, xTitle, logarithmic ? Axes.LOGARITHMIC_OVER_TIME : Axes.LINEAR_OVER_TIME);
     }
 
     /** Returns a chart on which each further nine of a percentile takes the same width. */
     static Chart ofPercentiles(String yTitle) {
-        return new Chart(yTitle, "percentile",
-            nines -> String.format(Locale.ROOT, "%." + Math.max(0, nines - 2) + "f", 100 - Math.pow(10, 2 - nines)));
+        return new Chart(yTitle, "percentile", Axes.PERCENTILES);
     }
 
     /** Adds to a line of a chart {@link #ofPercentiles}. */
@@ -63,9 +89,14 @@ final class Chart {
         point(name, (double) Math.round(100 / (100 - percentile)), y);
     }
 
-    /** Adds to the line {@code name}; both numbers are positive. */
-    void point(String name, double x, double y) {
+    /** Adds to the line {@code name}; on a logarithmic axis the number is positive. */
+    public void point(String name, double x, double y) {
         lines.computeIfAbsent(name, any -> new ArrayList<>()).add(new Point(x, y));
+    }
+
+    /** Shades a stretch of a chart {@link #overTime}. Bands of one lane share a colour. */
+    public void band(String name, int lane, double from, double to) {
+        bands.add(new Band(name, lane, from, to));
     }
 
     /** A level line over the whole width. */
@@ -74,9 +105,9 @@ final class Chart {
     }
 
     /** One picture of some charts side by side, with the legend of the first below. */
-    static String beside(String title, List<Chart> charts) {
+    public static String beside(String title, List<Chart> charts) {
         final List<String> names = new ArrayList<>(charts.getFirst().lines.keySet());
-        final int width = WIDTH * charts.size();
+        final int width = charts.getFirst().width() * charts.size();
         final int height = HEIGHT + LEGEND_LINE * (1 + (names.size() + 3) / 4);
         final StringBuilder svg = new StringBuilder(String.format(Locale.ROOT,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\" "
@@ -85,7 +116,7 @@ final class Chart {
             width, height, width, height));
         text(svg, width / 2.0, 24, "middle", title);
         for (int i = 0; i < charts.size(); i++) {
-            svg.append(String.format(Locale.ROOT, "<g transform=\"translate(%d 0)\">%n", WIDTH * i));
+            svg.append(String.format(Locale.ROOT, "<g transform=\"translate(%d 0)\">%n", width / charts.size() * i));
             charts.get(i).draw(svg, names);
             svg.append("</g>\n");
         }
@@ -103,47 +134,80 @@ final class Chart {
         return COLOURS.get(index % COLOURS.size());
     }
 
+    private boolean isOverTime() {
+        return axes == Axes.LOGARITHMIC_OVER_TIME || axes == Axes.LINEAR_OVER_TIME;
+    }
+
+    private int width() {
+        return isOverTime() ? WIDTH_OVER_TIME : WIDTH;
+    }
+
+    private int plotWidth() {
+        return width() - LEFT - 20;
+    }
+
     private void draw(StringBuilder svg, List<String> names) {
-        final Scale x = Scale.around(lines.values().stream().flatMap(List::stream).map(Point::x).toList());
+        final List<Double> places = new ArrayList<>(bands.stream().map(Band::to).toList());
+        lines.values().forEach(points -> points.forEach(point -> places.add(point.x())));
+        final Scale x = isOverTime() ? Scale.fromZero(places) : Scale.around(places);
         final List<Double> heights = new ArrayList<>(levels.values());
         lines.values().forEach(points -> points.forEach(point -> heights.add(point.y())));
-        final Scale y = Scale.around(heights);
+        final Scale y = axes == Axes.LINEAR_OVER_TIME ? Scale.fromZero(heights) : Scale.around(heights);
         text(svg, LEFT, TOP - 10, "start", yTitle);
-        text(svg, LEFT + PLOT_WIDTH, TOP + PLOT_HEIGHT + 36, "end", xTitle);
-        for (int power = (int) x.low(); power <= (int) x.high(); power++) {
-            final double at = across(x, Math.pow(10, power));
+        text(svg, LEFT + plotWidth(), TOP + PLOT_HEIGHT + 36, "end", xTitle);
+        for (int tick = x.low(); tick <= x.high(); tick++) {
+            final double at = across(x, x.at(tick));
             stroke(svg, at, TOP, at, TOP + PLOT_HEIGHT, "#dddddd");
-            text(svg, at, TOP + PLOT_HEIGHT + 18, "middle", xLabels.apply(power));
+            text(svg, at, TOP + PLOT_HEIGHT + 18, "middle", axes == Axes.PERCENTILES ? nines(tick) : x.label(tick));
         }
-        for (int power = (int) y.low(); power <= (int) y.high(); power++) {
-            final double at = up(y, Math.pow(10, power));
-            stroke(svg, LEFT, at, LEFT + PLOT_WIDTH, at, "#dddddd");
-            text(svg, LEFT - 6, at + 4, "end", number(power));
+        for (int tick = y.low(); tick <= y.high(); tick++) {
+            final double at = up(y, y.at(tick));
+            stroke(svg, LEFT, at, LEFT + plotWidth(), at, "#dddddd");
+            text(svg, LEFT - 6, at + 4, "end", y.label(tick));
         }
+        bands.forEach(band -> drawBand(svg, band, x));
         levels.forEach((name, level) -> {
-            stroke(svg, LEFT, up(y, level), LEFT + PLOT_WIDTH, up(y, level), "#999999");
-            text(svg, LEFT + PLOT_WIDTH, up(y, level) - 4, "end", name);
+            stroke(svg, LEFT, up(y, level), LEFT + plotWidth(), up(y, level), "#999999");
+            text(svg, LEFT + plotWidth(), up(y, level) - 4, "end", name);
         });
         lines.forEach((name, points) -> drawLine(svg, points, x, y, colour(names.indexOf(name))));
     }
 
-    private static void drawLine(StringBuilder svg, List<Point> points, Scale x, Scale y, String colour) {
+    private void drawBand(StringBuilder svg, Band band, Scale x) {
+        final double left = across(x, band.from());
+        final double wide = Math.max(1, across(x, band.to()) - left);
+        final String colour = colour(COLOURS.size() / 2 + band.lane());
+        svg.append(String.format(Locale.ROOT, "<rect x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\" fill=\"%s\" "
+            + "opacity=\"0.15\"><title>%s</title></rect>%n", left, TOP, wide, PLOT_HEIGHT, colour,
+            escaped(band.name())));
+        svg.append(String.format(Locale.ROOT, "<text transform=\"translate(%.1f %d) rotate(90)\" font-size=\"10\" "
+            + "fill=\"%s\">%s</text>%n", left + 2, TOP + 3 + band.lane() * PLOT_HEIGHT / 4, colour,
+            escaped(band.name())));
+    }
+
+    private void drawLine(StringBuilder svg, List<Point> points, Scale x, Scale y, String colour) {
         final StringBuilder path = new StringBuilder();
         for (Point point : points) {
             path.append(String.format(Locale.ROOT, "%.1f,%.1f ", across(x, point.x()), up(y, point.y())));
-            svg.append(String.format(Locale.ROOT, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>%n",
-                across(x, point.x()), up(y, point.y()), colour));
+            if (!isOverTime()) {
+                svg.append(String.format(Locale.ROOT, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>%n",
+                    across(x, point.x()), up(y, point.y()), colour));
+            }
         }
         svg.append(String.format(Locale.ROOT,
             "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>%n", path, colour));
     }
 
-    private static double across(Scale x, double value) {
-        return LEFT + PLOT_WIDTH * x.of(value);
+    private double across(Scale x, double value) {
+        return LEFT + plotWidth() * x.of(value);
     }
 
     private static double up(Scale y, double value) {
         return TOP + PLOT_HEIGHT * (1 - y.of(value));
+    }
+
+    private static String nines(int nines) {
+        return String.format(Locale.ROOT, "%." + Math.max(0, nines - 2) + "f", 100 - Math.pow(10, 2 - nines));
     }
 
     private static String number(int power) {
@@ -157,6 +221,11 @@ final class Chart {
 
     private static void text(StringBuilder svg, double x, double y, String anchor, String text) {
         svg.append(String.format(Locale.ROOT, "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>%n", x, y,
-            anchor, text.replace("&", "&amp;").replace("<", "&lt;")));
+            anchor, escaped(text)));
+    }
+
+    /** Returns the text as the content of an element of SVG or HTML. */
+    public static String escaped(String text) {
+        return text.replace("&", "&amp;").replace("<", "&lt;");
     }
 }

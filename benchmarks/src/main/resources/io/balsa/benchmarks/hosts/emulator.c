@@ -7,6 +7,7 @@
  * Each line of standard input is a request, and the process ends with its input:
  *
  *   link BITS_A_SECOND ONE_WAY_NS LOSS_FRACTION QUEUE_BYTES    changes the link of every host
+ *   cut HOST MASK                                              drops what HOST sends to the hosts whose bits are set
  *   count                                                      changes nothing
  *
  * The answer is one line, with the bytes sent by, addressed to and delivered to each host.
@@ -40,6 +41,7 @@ STAILQ_HEAD(packets, packet);
 struct host {
     int device;
     struct packets outgoing;
+    unsigned long long unreachable;
     long long queue_empty_ns;
     long long sent, addressed, delivered;
 };
@@ -86,6 +88,9 @@ static bool schedule(struct host *from, struct packet *packet, long long now_ns)
     packet->to = &hosts[to];
     from->sent += packet->length;
     packet->to->addressed += packet->length;
+    if (from->unreachable >> to & 1) {
+        return false;
+    }
     const long long wait_ns = from->queue_empty_ns > now_ns ? from->queue_empty_ns - now_ns : 0;
     if (wait_ns > (queue_bytes - packet->length) * ns_per_byte) {
         return false;
@@ -134,11 +139,15 @@ static long long deliver(struct host *from) {
 static void answer_request(void) {
     char line[200];
     double bits_per_second;
+    int from;
+    unsigned long long mask;
     if (fgets(line, sizeof line, stdin) == NULL) {
         exit(0);
     }
     if (sscanf(line, "link %lf %lld %lf %lld", &bits_per_second, &one_way_ns, &loss, &queue_bytes) == 4) {
         ns_per_byte = 8.0 * SECOND_NS / bits_per_second;
+    } else if (sscanf(line, "cut %d %llu", &from, &mask) == 2 && from >= 0 && from < host_count) {
+        hosts[from].unreachable = mask;
     }
     for (int id = 0; id < host_count; id++) {
         printf("%lld %lld %lld ", hosts[id].sent, hosts[id].addressed, hosts[id].delivered);

@@ -88,6 +88,17 @@ final class HostsTest {
     }
 
     @Test
+    void aCutDropsAllUntilItIsMended() throws Exception {
+        hosts.cut(0, List.of(1));
+        assertEquals(0, deliveredOver("lan+4000kib"));
+        hosts.cut(0, List.of());
+        try (TcpStream stream = new TcpStream(hosts)) {
+            stream.connect();
+            assertEquals(1, stream.send(1, Long.MAX_VALUE).bytes());
+        }
+    }
+
+    @Test
     void aFullQueueDrops() throws Exception {
         hosts.use(Link.parse("1mbit+8kib"));
         final long startNs = System.nanoTime();
