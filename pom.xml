@@ -34,6 +34,7 @@
     <module>mapreduce</module>
     <module>kv/deploy</module>
     <module>benchmarks</module>
+    <module>benchmarks/drill</module>
   </modules>
 
   <properties>

@@ -1,0 +1,147 @@
+package io.balsa.benchmarks.drill;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+import io.balsa.aeron.AeronConfig;
+import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.node.ExitStatus;
+import org.agrona.IoUtil;
+import picocli.CommandLine;
+
+/** Prepares a drill, runs it in a process of its own, and removes all but its page and logs, however it ends. */
+public final class Drill {
+    static final Path ROOT = Path.of(System.getProperty("drill.root", ".")).toAbsolutePath();
+    static final String FORMER_COMMIT = "98f7ee6";
+
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    private static final int NO_HISTORY = 69;
+
+    private Drill() {
+    }
+
+    /** Ends with 0 if the drill is passed, 1 if it is failed, 2 for a wrong command line, and 4 if it cannot run. */
+    public static void main(String[] args) throws InterruptedException {
+        try {
+            final Options options = Options.parse(List.of(args));
+            if (options.help) {
+                CommandLine.usage(new Options(), System.out);
+                return;
+            }
+            System.exit(run(options, List.of(args)));
+        } catch (IllegalArgumentException e) {
+            System.err.println("drill: " + e.getMessage() + "; see --help");
+            System.exit(ExitStatus.USAGE);
+        } catch (IOException e) {
+            System.err.println("drill: cannot run: " + e);
+            System.exit(ExitStatus.FAILED);
+        }
+    }
+
+    private static int run(Options options, List<String> arguments) throws IOException, InterruptedException {
+        final Path out = options.out == null ? ROOT.resolve("benchmarks/drill/target/runs")
+            : options.out.toAbsolutePath().normalize();
+        if (out.startsWith(SHARED_MEMORY)) {
+            throw new IllegalArgumentException("the nodes get a /dev/shm of their own: choose another --out");
+        }
+        final Optional<String> obstacle = options.loopback ? Optional.of("--loopback is given") : Hosts.obstacle();
+        final Set<Fault> faults = options.wanted();
+        obstacle.ifPresent(why -> leaveOut(faults, Fault.NEED_NAMESPACES, why));
+        if (Clocks.library().isEmpty()) {
+            leaveOut(faults, Set.of(Fault.CLOCK), "install libfaketime, or name it in BALSA_FAKETIME");
+        }
+        if (faults.contains(Fault.UPGRADE) && !buildFormerVersion()) {
+            leaveOut(faults, Set.of(Fault.UPGRADE), "this checkout lacks commit " + FORMER_COMMIT);
+        }
+        if (faults.isEmpty() && !options.steady) {
+            throw new IllegalArgumentException("none of the faults is possible here");
+        }
+
+        final Path dir = Files.createTempDirectory(Files.createDirectories(out), "seed-" + options.seed + "-");
+        final Path buffers = Files.createTempDirectory(AeronConfig.defaultDirectoryBase(), "balsa-drill-");
+        final CompletableFuture<Process> run = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(run, dir, buffers), "clean-up"));
+        final List<String> command =
+            java(Run.class, List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of(dir.toString(), buffers.toString(), String.valueOf(obstacle.isEmpty()),
+            faults.stream().map(Fault::name).collect(Collectors.joining(","))));
+        command.addAll(arguments);
+        // The run's input stays a pipe: it ends when this process does, even by SIGKILL.
+        run.complete(new ProcessBuilder(obstacle.isEmpty() ? Hosts.isolated(command) : command)
+            .redirectOutput(ProcessBuilder.Redirect.INHERIT).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+        return run.join().waitFor();
+    }
+
+    /** Returns the command line of a JVM with the classes and flags of this one. */
+    static List<String> java(Class<?> main, List<String> options) {
+        final List<String> command = new ArrayList<>(List.of(javaExecutable()));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(flag -> !flag.startsWith("-XX:") && !flag.startsWith("-Xmx")).forEach(command::add);
+        // The files of performance data are named by process ids, which isolated processes count anew.
+        command.add("-XX:+PerfDisableSharedMem");
+        command.addAll(options);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        return command;
+    }
+
+    static String javaExecutable() {
+        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    }
+
+    /** Returns the folder of the former version, which {@code .ci/run} uses too. */
+    static Path formerVersion() {
+        final String cache = System.getenv().getOrDefault("XDG_CACHE_HOME",
+            System.getenv().getOrDefault("HOME", "/tmp") + "/.cache");
+        return Path.of(cache, "balsa", "versions", FORMER_COMMIT);
+    }
+
+    private static void leaveOut(Set<Fault> faults, Set<Fault> impossible, String why) {
+        final List<Fault> lost = faults.stream().filter(impossible::contains).toList();
+        if (faults.removeAll(lost)) {
+            System.out.println("left out " + lost + ": " + why);
+        }
+    }
+
+    /** Returns false if the checkout lacks the commit. A second drill waits for the build of the first. */
+    private static boolean buildFormerVersion() throws IOException, InterruptedException {
+        final Path dir = Files.createDirectories(formerVersion());
+        if (Files.notExists(dir.resolve("built"))) {
+            System.out.println("first use: building " + FORMER_COMMIT + " in " + dir + ", for a minute or more");
+        }
+        try (FileChannel lock = FileChannel.open(dir.resolve("drill.lock"),
+            StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            final ProcessBuilder build = new ProcessBuilder(ROOT.resolve(".ci/formats/build-version").toString(),
+                FORMER_COMMIT, dir.toString()).inheritIO();
+            build.environment().put("JAVA_HOME", System.getProperty("java.home"));
+            final int status = build.start().waitFor();
+            if (status != 0 && status != NO_HISTORY) {
+                throw new IOException("the build of " + FORMER_COMMIT + " failed; see " + dir.resolve("build.log"));
+            }
+            return status == 0;
+        }
+    }
+
+    private static void cleanUp(CompletableFuture<Process> run, Path dir, Path buffers) {
+        final List<ProcessHandle> started = ProcessHandle.current().descendants().toList();
+        if (run.isDone()) {
+            final Process process = run.join();
+            process.destroy(); // also closes its input
+            process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join();
+        }
+        started.forEach(ProcessHandle::destroyForcibly);
+        IoUtil.delete(dir.resolve(Site.WORK).toFile(), true);
+        IoUtil.delete(buffers.toFile(), true);
+    }
+}

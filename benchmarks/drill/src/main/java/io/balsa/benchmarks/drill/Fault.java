@@ -1,0 +1,20 @@
+package io.balsa.benchmarks.drill;
+
+import java.util.Locale;
+import java.util.Set;
+
+/** Names what the drill does to its nodes. */
+enum Fault {
+    KILL, KILL_ALL, PAUSE, ISOLATE, ONE_WAY, CUT_PAIR, CLOCK, FULL_DISK, WIPE, REPLACE, HAND_OVER,
+    /** Happens once, to the store, since a raised level stays. */
+    UPGRADE, NARROW, LOSSY;
+
+    /** These affect the link between all hosts. */
+    static final Set<Fault> OF_THE_LINK = Set.of(NARROW, LOSSY);
+    static final Set<Fault> NEED_NAMESPACES = Set.of(ISOLATE, ONE_WAY, CUT_PAIR, FULL_DISK, NARROW, LOSSY);
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,171 @@
+package io.balsa.benchmarks.drill;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.kv.KvException;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Injects faults into one group. Each begins in a healthy group and lasts until it is healthy again, so at most one
+ * member has a wrong clock or lacks its data.
+ */
+final class Faults {
+    private static final List<Long> CLOCK_STEPS_S = List.of(5L, -5L, 3_600L, -3_600L, 400 * 86_400L, -400 * 86_400L);
+    private static final Duration CLOCK_LAG = Duration.ofSeconds(2);
+    private static final int PAD_BYTES = 512 << 10;
+
+    private final Group group;
+    private final Site site;
+    private final Journal journal;
+
+    Faults(Group group, Site site, Journal journal) {
+        this.group = group;
+        this.site = site;
+        this.journal = journal;
+    }
+
+    void inject(Schedule.Step step) throws IOException, InterruptedException {
+        final Node leader = group.heal();
+        final List<Node> followers = group.members().stream().filter(node -> node != leader).toList();
+        final Node follower = followers.get(step.choice() % followers.size());
+        final Node victim = step.atLeader() ? leader : follower;
+        final int variant = step.choice() / followers.size();
+        final long clockStep = CLOCK_STEPS_S.get(variant % CLOCK_STEPS_S.size());
+        final List<Node> others = group.members().stream().filter(node -> node != victim).toList();
+        final String who = (step.atLeader() ? "leader " : "follower ") + victim;
+        final Journal.Incident incident = journal.begin(group.name(), step.fault(), switch (step.fault()) {
+            case KILL_ALL -> "of the " + group.name();
+            case CUT_PAIR, HAND_OVER -> "leader " + leader + " to " + follower;
+            case ONE_WAY -> (variant % 2 == 0 ? "from " : "to ") + who;
+            case CLOCK -> String.format(Locale.ROOT, "%+d s at %s", clockStep, who);
+            case REPLACE -> (variant % 2 == 0 ? "dead " : "live ") + who;
+            default -> who;
+        });
+        switch (step.fault()) {
+            case KILL -> kill(List.of(victim), step.length());
+            case KILL_ALL -> kill(group.members(), Duration.ZERO);
+            case PAUSE -> {
+                victim.signal("STOP");
+                Thread.sleep(step.length());
+                victim.signal("CONT");
+            }
+            case ISOLATE -> cut(List.of(victim), others, true, step.length());
+            case CUT_PAIR -> cut(List.of(leader), List.of(follower), true, step.length());
+            case ONE_WAY -> cut(variant % 2 == 0 ? List.of(victim) : others,
+                variant % 2 == 0 ? others : List.of(victim), false, step.length());
+            case CLOCK -> stepClock(victim, clockStep, follower, step.length());
+            case FULL_DISK -> fillDisk(victim, step.length());
+            case WIPE -> group.wipe(victim);
+            case REPLACE -> {
+                if (variant % 2 == 0) {
+                    victim.kill();
+                }
+                group.replace(victim);
+            }
+            case HAND_OVER -> handOver(follower);
+            case UPGRADE, NARROW, LOSSY -> throw new IllegalArgumentException(step.fault() + " is injected apart");
+        }
+        group.heal();
+        journal.end(incident);
+    }
+
+    /** Restarts the nodes one by one in today's version, and then raises the level. */
+    void upgrade(StoreProgram store) throws IOException, InterruptedException {
+        for (Node node : group.members()) {
+            final Journal.Incident incident =
+                journal.begin(group.name(), Fault.UPGRADE, node + " from " + Drill.FORMER_COMMIT);
+            node.stop();
+            store.outdated().remove(node);
+            group.heal();
+            if (store.outdated().isEmpty()) {
+                group.await("the upgrade", () -> {
+                    store.raiseLevel();
+                    return true;
+                });
+                group.awaitLevel(Levels.newest());
+            } else {
+                handOver(node); // so that each version leads the other
+            }
+            journal.end(incident);
+            Thread.sleep(Duration.ofSeconds(1));
+        }
+    }
+
+    /** Makes the link between all hosts narrow or lossy for a while. */
+    static void degradeLink(Schedule.Step step, Site site, Journal journal) throws IOException, InterruptedException {
+        final List<String> links = step.fault() == Fault.NARROW ? List.of("10mbit+20ms", "2mbit+80ms")
+            : List.of("2ms+1%", "2ms+5%", "20ms+15%");
+        final String link = links.get(step.choice() % links.size());
+        final Journal.Incident incident = journal.begin(Journal.LINK, step.fault(), "link " + link);
+        site.use(link);
+        Thread.sleep(step.length().multipliedBy(2));
+        site.use("lan");
+        journal.end(incident);
+    }
+
+    private static void kill(List<Node> nodes, Duration down) throws IOException, InterruptedException {
+        for (Node node : nodes) {
+            node.signal("STOP"); // so that none goes on while the kernel takes another down
+        }
+        for (Node node : nodes) {
+            node.kill();
+        }
+        Thread.sleep(down);
+    }
+
+    private void cut(List<Node> from, List<Node> to, boolean bothWays, Duration length)
+        throws IOException, InterruptedException {
+        drop(from, to);
+        if (bothWays) {
+            drop(to, from);
+        }
+        Thread.sleep(length);
+        drop(group.members(), List.of());
+    }
+
+    private void drop(List<Node> from, List<Node> to) throws IOException {
+        for (Node node : from) {
+            site.hosts().cut(node.place().number(), to.stream().map(other -> other.place().number()).toList());
+        }
+    }
+
+    /** The leader changes meanwhile, so the wrong clock is a leader's at one time and a follower's at another. */
+    private void stepClock(Node node, long seconds, Node nextLeader, Duration length)
+        throws IOException, InterruptedException {
+        Clocks.set(node.place().home(), seconds);
+        Thread.sleep(CLOCK_LAG.plus(length.dividedBy(2)));
+        handOver(nextLeader);
+        Thread.sleep(length.dividedBy(2));
+        Clocks.set(node.place().home(), 0);
+        Thread.sleep(CLOCK_LAG);
+    }
+
+    /** A log allocates ahead, so it notices the full disk only after up to two segments. */
+    private void fillDisk(Node node, Duration length) throws IOException, InterruptedException {
+        final long deadlineNs = journal.nowNs() + TimeUnit.SECONDS.toNanos(20);
+        for (int padded = 0; padded <= 2 * Program.SEGMENT_BYTES && journal.nowNs() < deadlineNs; padded += PAD_BYTES) {
+            site.fill(node.place()); // compaction frees space
+            try {
+                group.program().pad(PAD_BYTES);
+            } catch (RaftException | KvException e) {
+                Thread.sleep(100); // the leader steps down
+            }
+        }
+        Thread.sleep(length.dividedBy(2));
+        node.runs();
+        site.free(node.place());
+    }
+
+    private void handOver(Node to) throws IOException, InterruptedException {
+        group.await("a hand-over to " + to, () -> {
+            group.start();
+            group.program().handOver(to);
+            return true;
+        });
+    }
+}

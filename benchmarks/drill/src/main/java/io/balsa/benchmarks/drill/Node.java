@@ -1,0 +1,105 @@
+package io.balsa.benchmarks.drill;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.benchmarks.hosts.Child;
+import io.balsa.node.ExitStatus;
+import org.agrona.IoUtil;
+
+/** Runs the process of one member, and reports an end that the drill did not cause. */
+final class Node {
+    private static final int CRASHED = 134;
+    private static final int STOP_SECONDS = 60;
+
+    private final String name;
+    private final int id;
+    private final Site site;
+    private final Site.Place place;
+    private final Journal journal;
+    private Process process;
+    private boolean endIsNoted;
+
+    Node(String group, int id, Site site, Site.Place place, Journal journal) {
+        this.name = group + "-" + id;
+        this.id = id;
+        this.site = site;
+        this.place = place;
+        this.journal = journal;
+    }
+
+    int id() {
+        return id;
+    }
+
+    Site.Place place() {
+        return place;
+    }
+
+    synchronized void start(List<String> command) throws IOException {
+        process = site.start(place, command, name);
+        endIsNoted = false;
+    }
+
+    /** Returns whether the process runs. An end by itself is a finding, unless a full disk explains it. */
+    synchronized boolean runs() throws IOException {
+        if (process == null || process.isAlive()) {
+            return process != null;
+        }
+        if (!endIsNoted) {
+            final int status = process.exitValue();
+            final String end = name + " has ended with status " + status;
+            if (site.isFilled(place) && (status == ExitStatus.FAILED || status == CRASHED)) {
+                journal.note(end + " on its full disk, as documented");
+            } else {
+                journal.finding(end + "; see " + name + ".log");
+            }
+            ended();
+        }
+        return false;
+    }
+
+    /** Sends SIGKILL, and waits for the end. */
+    synchronized void kill() throws IOException {
+        if (runs()) {
+            process.destroyForcibly().onExit().join();
+            ended();
+        }
+    }
+
+    /** Sends SIGTERM, and waits for the end. */
+    synchronized void stop() throws IOException, InterruptedException {
+        if (runs()) {
+            process.toHandle().destroy();
+            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+                journal.finding(name + " still runs " + STOP_SECONDS + " s after SIGTERM");
+            }
+            process.destroyForcibly().onExit().join();
+            ended();
+        }
+    }
+
+    /** Sends a signal such as {@code STOP}. */
+    synchronized void signal(String signal) throws IOException {
+        if (runs()) {
+            Child.run(List.of("sh", "-c", "kill -" + signal + " " + process.pid()), "");
+        }
+    }
+
+    /** Kills the process and removes its data. */
+    void wipe() throws IOException {
+        kill();
+        IoUtil.delete(place.data().toFile(), false);
+    }
+
+    private void ended() throws IOException {
+        endIsNoted = true;
+        site.sweep(place);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.benchmarks.drill;
+
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Holds the command line of a drill. */
+@Command(name = "drill", sortOptions = false,
+    description = "Starts two groups of its own, puts them under load and faults, and judges what the clients saw.")
+final class Options {
+    private static final int MOST_MINUTES = 24 * 60;
+
+    @Option(names = "--minutes", paramLabel = "N", description = "how long the load runs (default: 1)")
+    double minutes = 1;
+
+    @Option(names = "--seed", paramLabel = "S", description = "chooses the faults and their order (default: 1)")
+    long seed = 1;
+
+    @Option(names = "--steady", description = "inject no faults; judge memory, descriptors, threads and disk instead")
+    boolean steady;
+
+    @Option(names = "--faults", split = ",", paramLabel = "NAME", converter = FaultName.class,
+        description = "inject only these: ${COMPLETION-CANDIDATES}")
+    Set<Fault> faults;
+
+    @Option(names = "--plant", paramLabel = "BUG",
+        description = "plant a bug that the drill must find: lost, doubled or stale")
+    Bug bug = Bug.NONE;
+
+    @Option(names = "--loopback", description = "stay on loopback, even with the rights for namespaces")
+    boolean loopback;
+
+    @Option(names = "--out", paramLabel = "DIR",
+        description = "where to make the folder of this run (default: benchmarks/drill/target/runs)")
+    Path out;
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "print this text")
+    boolean help;
+
+    /** Reads a fault by the name that the drill prints. */
+    static final class FaultName implements CommandLine.ITypeConverter<Fault> {
+        @Override
+        public Fault convert(String name) {
+            return Stream.of(Fault.values()).filter(fault -> fault.toString().equals(name)).findFirst().orElseThrow(
+                () -> new CommandLine.TypeConversionException(name + " is none of " + List.of(Fault.values())));
+        }
+    }
+
+    /** Parses the arguments, or throws an {@link IllegalArgumentException} of one line. */
+    static Options parse(List<String> arguments) {
+        final Options options = new Options();
+        try {
+            new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true)
+                .parseArgs(arguments.toArray(String[]::new));
+        } catch (ParameterException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        if (!(options.minutes > 0 && options.minutes <= MOST_MINUTES)) {
+            throw new IllegalArgumentException("--minutes must be above 0 and at most " + MOST_MINUTES);
+        }
+        if (options.steady && options.faults != null) {
+            throw new IllegalArgumentException("--steady injects no faults: leave out --faults");
+        }
+        return options;
+    }
+
+    /** Returns the faults that were asked for; the machine may allow fewer. */
+    Set<Fault> wanted() {
+        return steady ? EnumSet.noneOf(Fault.class)
+            : faults == null ? EnumSet.allOf(Fault.class) : EnumSet.copyOf(faults);
+    }
+
+    long lengthNs() {
+        return Math.round(minutes * TimeUnit.MINUTES.toNanos(1));
+    }
+}

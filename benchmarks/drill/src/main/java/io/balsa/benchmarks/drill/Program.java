@@ -1,0 +1,39 @@
+package io.balsa.benchmarks.drill;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Starts and administers the members of one kind of group. A call that the group fails to answer throws. */
+interface Program {
+    /** Small enough that segments, snapshots and compaction occur within minutes. */
+    int SEGMENT_BYTES = 16 << 20;
+    int SNAPSHOT_EVERY_BYTES = 8 << 20;
+    int KEEP_LOG_BYTES = 4 << 20;
+    Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Says what the directory of a starting member holds. */
+    enum Start { FOUND, AGAIN, REBUILD, JOIN }
+
+    /** Holds what a member says of itself. */
+    record Status(boolean leads, boolean votes, int level, long commitIndex, long appliedIndex) {
+    }
+
+    /** Returns the command line of a node. For a newcomer, {@code members} begins with the node that leaves. */
+    List<String> command(Node node, Start start, List<Node> members);
+
+    Status status(Node node);
+
+    void handOver(Node to);
+
+    /** Puts a running newcomer in the place of a member, and returns whether that is complete. */
+    boolean replace(Node leaving, Node newcomer);
+
+    /** Adds about so many bytes to the log, and none to the state. */
+    void pad(int bytes);
+
+    static String peers(List<Node> members) {
+        return members.stream().map(node -> node.id() + "=" + node.place().peerAddress())
+            .collect(Collectors.joining(","));
+    }
+}

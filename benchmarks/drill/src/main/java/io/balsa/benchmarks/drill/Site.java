@@ -1,0 +1,184 @@
+package io.balsa.benchmarks.drill;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.balsa.benchmarks.hosts.Child;
+import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.benchmarks.hosts.Link;
+import io.balsa.raft.testkit.FreePorts;
+import org.agrona.IoUtil;
+
+/** Provides the places where nodes run: hosts in namespaces with small volumes, or else ports on loopback. */
+final class Site {
+    /** The folder of a run that is removed at its end. */
+    static final String WORK = "work";
+    /** Three members and a spare place for each of two groups. */
+    static final int PLACES = 8;
+
+    private static final int PORTS = 3;
+    private static final String VOLUME_SIZE = "160m";
+
+    private final Path dir;
+    private final Set<Fault> faults;
+    private final Optional<Hosts> hosts;
+    private final List<Place> places = new ArrayList<>();
+    private final Map<Place, Process> processes = new HashMap<>();
+    private boolean isClosed;
+
+    /**
+     * Describes where one node runs.
+     *
+     * @param port    the first of its ports: two for peers, then one for clients
+     * @param home    its working directory
+     * @param buffers the folder of its network buffers
+     */
+    record Place(int number, String host, int port, Path home, Path buffers) {
+        String peerAddress() {
+            return host + ':' + port;
+        }
+
+        int clientPort() {
+            return port + 2;
+        }
+
+        String clientAddress() {
+            return host + ':' + clientPort();
+        }
+
+        Path volume() {
+            return home.resolve("volume");
+        }
+
+        Path data() {
+            return volume().resolve("data");
+        }
+    }
+
+    /** Lays out the places. With {@code isolated}, this process must be {@link Hosts#isolated}. */
+    Site(Path dir, Path buffers, boolean isolated, Set<Fault> faults) throws IOException {
+        this.dir = dir;
+        this.faults = faults;
+        final Path work = Files.createDirectories(dir.resolve(WORK));
+        hosts = isolated ? Optional.of(Hosts.create(PLACES, work)) : Optional.empty();
+        if (isolated) {
+            hosts().connectCaller(); // refuses a process that is not isolated, before anything is mounted
+            use("lan");
+            mount(Path.of("/dev/shm"), "2g");
+        }
+        for (int number = 0; number < PLACES; number++) {
+            final Place place = new Place(number, isolated ? Hosts.address(number) : "127.0.0.1",
+                isolated ? 9_000 : FreePorts.neighbours(PORTS), work.resolve("place-" + number),
+                Files.createDirectories(buffers.resolve("place-" + number)));
+            Files.createDirectories(place.volume());
+            if (hasVolumes()) {
+                mount(place.volume(), VOLUME_SIZE);
+            }
+            Clocks.set(place.home(), 0);
+            places.add(place);
+        }
+    }
+
+    private static void mount(Path folder, String size) throws IOException {
+        Child.run(List.of("mount", "--no-mtab", "-t", "tmpfs", "-o", "size=" + size, "drill", folder.toString()), "");
+    }
+
+    private boolean hasVolumes() {
+        return hosts.isPresent() && faults.contains(Fault.FULL_DISK);
+    }
+
+    List<Place> places() {
+        return places;
+    }
+
+    Hosts hosts() {
+        return hosts.orElseThrow();
+    }
+
+    void use(String link) throws IOException {
+        hosts().use(Link.parse(link));
+    }
+
+    /** Starts a process at a place, with its output in the log of this name. */
+    synchronized Process start(Place place, List<String> command, String name) throws IOException {
+        if (isClosed) {
+            throw new IOException("the drill is ending");
+        }
+        final List<String> timed = !faults.contains(Fault.CLOCK) ? command
+            : Stream.concat(Clocks.prefix(place.home()).stream(), command.stream()).toList();
+        final ProcessBuilder builder = new ProcessBuilder(hosts.map(all -> all.on(place.number(), timed)).orElse(timed))
+            .directory(place.home().toFile()).redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(dir.resolve(name + ".log").toFile()));
+        // The user's settings could name another cluster.
+        builder.environment().keySet().removeIf(variable -> variable.startsWith("BALSA_"));
+        processes.put(place, builder.start());
+        return processes.get(place);
+    }
+
+    /** Removes what the ended process of a place has left in shared memory. */
+    synchronized void sweep(Place place) throws IOException {
+        final Process ended = processes.remove(place);
+        if (ended != null && faults.contains(Fault.CLOCK)) {
+            Clocks.forget(ended.pid());
+        }
+        IoUtil.delete(place.buffers().toFile(), true);
+        if (!isClosed) {
+            Files.createDirectories(place.buffers());
+        }
+    }
+
+    /** Kills all processes that this one has started, paused ones too, and starts no more. */
+    synchronized void close() {
+        isClosed = true;
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        processes.values().forEach(process -> process.onExit().join());
+        try {
+            for (Place place : places) {
+                sweep(place);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Takes all free space of the place's volume. */
+    void fill(Place place) throws IOException {
+        if (!hasVolumes()) {
+            throw new IllegalStateException("only a volume of the drill's own may be filled");
+        }
+        final byte[] block = new byte[1 << 20];
+        try (OutputStream ballast =
+            Files.newOutputStream(ballast(place), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            while (true) {
+                ballast.write(block);
+            }
+        } catch (IOException full) {
+            if (!isFilled(place)) {
+                throw full;
+            }
+        }
+    }
+
+    boolean isFilled(Place place) {
+        return Files.exists(ballast(place));
+    }
+
+    void free(Place place) throws IOException {
+        Files.deleteIfExists(ballast(place));
+    }
+
+    private static Path ballast(Place place) {
+        return place.volume().resolve("ballast");
+    }
+}

@@ -1,0 +1,128 @@
+package io.balsa.benchmarks.drill;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import io.balsa.kv.resp.HostPort;
+import org.agrona.CloseHelper;
+
+/** Sends commands to one node of the store as a Redis client does, without sessions or retries. */
+final class StoreConnection implements AutoCloseable {
+    /** Longer than the 5 s for which a node tries. */
+    private static final int TIMEOUT_MS = 7_000;
+    private static final String END = "\r\n";
+    private static final Set<String> NOT_EXECUTED = Set.of("-UNAVAILABLE", "-OVERLOADED", "-DISKFULL", "-OOM");
+
+    private final Supplier<String> address;
+    private final boolean readsHere;
+    private final Journal journal;
+    private Socket socket;
+    private DataInputStream in;
+
+    sealed interface Answer {
+    }
+
+    /** Holds the strings and numbers of a reply in their order; nil is the empty string. */
+    record Done(List<String> reply) implements Answer {
+    }
+
+    /** The commands had no effect. */
+    record Refused() implements Answer {
+    }
+
+    /** The commands may have had an effect, or may yet have one. */
+    record Unknown() implements Answer {
+    }
+
+    /** With {@code readsHere} the node serves reads itself, also as a follower. */
+    StoreConnection(Supplier<String> address, boolean readsHere, Journal journal) {
+        this.address = address;
+        this.readsHere = readsHere;
+        this.journal = journal;
+    }
+
+    /** Sends the commands at once, and returns the answer to the last. An unexpected error is a finding. */
+    Answer ask(List<List<String>> commands) {
+        boolean isSent = false;
+        try {
+            if (socket == null) {
+                socket = new Socket();
+                socket.setTcpNoDelay(true);
+                socket.setSoTimeout(TIMEOUT_MS);
+                socket.connect(HostPort.parse(address.get()).resolved(), TIMEOUT_MS);
+                in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+                exchange(List.of(List.of(readsHere ? "READONLY" : "READWRITE")));
+            }
+            isSent = true;
+            final List<String> reply = exchange(commands);
+            final Optional<String> error = reply.stream().filter(word -> word.startsWith("-")).findFirst();
+            if (error.isEmpty()) {
+                return new Done(reply);
+            }
+            close(); // the node may have been replaced
+            final String code = error.get().split(" ", 2)[0];
+            if (reply.size() == 1 && NOT_EXECUTED.contains(code)) {
+                return new Refused();
+            }
+            if (!code.equals("-UNKNOWN")) {
+                journal.finding("store: " + commands + " was answered " + reply);
+            }
+            return new Unknown();
+        } catch (IOException e) {
+            close();
+            return isSent ? new Unknown() : new Refused();
+        }
+    }
+
+    private List<String> exchange(List<List<String>> commands) throws IOException {
+        final StringBuilder request = new StringBuilder();
+        for (List<String> words : commands) {
+            request.append('*').append(words.size()).append(END);
+            words.forEach(word -> request.append('$').append(word.length()).append(END).append(word).append(END));
+        }
+        socket.getOutputStream().write(request.toString().getBytes(StandardCharsets.US_ASCII));
+        final List<String> reply = new ArrayList<>();
+        for (int i = 0; i < commands.size(); i++) {
+            reply.clear();
+            read(reply);
+        }
+        return reply;
+    }
+
+    /** The drill's values hold no line ends, and none begins with a minus. */
+    private void read(List<String> reply) throws IOException {
+        final String line = line();
+        switch (line.charAt(0)) {
+            case '*' -> {
+                for (int left = Integer.parseInt(line.substring(1)); left > 0; left--) {
+                    read(reply);
+                }
+            }
+            case '$' -> reply.add(line.equals("$-1") ? "" : line());
+            case '-' -> reply.add(line);
+            default -> reply.add(line.substring(1));
+        }
+    }
+
+    private String line() throws IOException {
+        final StringBuilder line = new StringBuilder();
+        for (int next = in.readUnsignedByte(); next != '\n'; next = in.readUnsignedByte()) {
+            line.append((char) next);
+        }
+        return line.substring(0, line.length() - 1);
+    }
+
+    @Override
+    public void close() {
+        CloseHelper.quietClose(socket);
+        socket = null;
+    }
+}
