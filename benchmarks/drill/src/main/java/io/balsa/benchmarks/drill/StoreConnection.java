@@ -19,7 +19,8 @@ final class StoreConnection implements AutoCloseable {
     /** Longer than the 5 s for which a node tries. */
     private static final int TIMEOUT_MS = 7_000;
     private static final String END = "\r\n";
-    private static final Set<String> NOT_EXECUTED = Set.of("-UNAVAILABLE", "-OVERLOADED", "-DISKFULL", "-OOM");
+    private static final Set<String> NOT_EXECUTED =
+        Set.of("-UNAVAILABLE", "-OVERLOADED", "-DISKFULL", "-OOM", "-REVISION");
 
     private final Supplier<String> address;
     private final boolean readsHere;
