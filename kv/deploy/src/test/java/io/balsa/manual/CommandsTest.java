@@ -57,7 +57,7 @@ final class CommandsTest {
     @ValueSource(strings = {"balsa status --wrong", "balsa cluster", "kv/balsa status", "balsa member remove one",
         "X='--dir d --wrong'\nmr coordinator \\\n $X", "true && runuser -- balsa wrong", "rig --systems wrong",
         "see-raft 1 --wrong", "mvn -Pwrong verify", "mvn -pl wrong verify", "mvn verify -Dtest=WrongTest", "mvn wrong",
-        "jmh --quick -wrong"})
+        "jmh --quick -wrong", "drill --faults wrong"})
     void aMistakeIsFound(String script) {
         assertThrows(AssertionError.class, () -> check(script, true));
     }
@@ -74,6 +74,7 @@ final class CommandsTest {
             case "balsa" -> parseOptions(balsa(arguments), arguments, whole);
             case "mr" -> parseOptions(mr(), arguments, whole);
             case "rig" -> parseRig(arguments);
+            case "drill" -> method("benchmarks.drill.Options", "parse", List.class).invoke(null, arguments);
             case "jmh" -> method("benchmarks.Arguments", "parse", List.class).invoke(null, arguments);
             case "mvn" -> parseMaven(arguments.iterator());
             case "see-raft" -> runSeeRaft(arguments);
