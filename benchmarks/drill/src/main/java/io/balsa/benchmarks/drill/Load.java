@@ -55,14 +55,17 @@ final class Load {
         serviceAccess = new ServiceAccess();
     }
 
-    /** Each member of the store gets clients of its own, so a node that hangs holds up only those. */
-    void start(Random seeds, Bug bug, BooleanSupplier isUpgraded) {
+    /**
+     * Starts the clients, whose pauses are divided by {@code pace}. Each member of the store gets clients of its own,
+     * so a node that hangs holds up only those.
+     */
+    void start(Random seeds, Bug bug, int pace, BooleanSupplier isUpgraded) {
         int id = 0;
         for (int member = 0; member < Group.MEMBERS; member++) {
             for (boolean readsHere : List.of(false, true)) {
                 final StoreClient reader = new StoreClient(++id, new BuggyStore(connect(member, readsHere)::ask, bug),
                     storeRounds, storeLatencies, journal::nowNs, new Random(seeds.nextLong()));
-                loops.start("store client " + id, STORE_PAUSE, reader::step);
+                loops.start("store client " + id, STORE_PAUSE.dividedBy(pace), reader::step);
             }
             final LockClient contender = new LockClient(++id, connect(member, false), tenures, isUpgraded,
                 journal::nowNs, new Random(seeds.nextLong()));
@@ -72,7 +75,7 @@ final class Load {
         for (int number = 1; number <= SERVICE_CLIENTS; number++) {
             final ServiceClient sender = new ServiceClient(number, client, streamIds, serviceRounds, serviceLatencies,
                 journal::nowNs, new Random(seeds.nextLong()));
-            loops.start("service client " + number, SERVICE_PAUSE, sender::step);
+            loops.start("service client " + number, SERVICE_PAUSE.dividedBy(pace), sender::step);
         }
         for (Group group : List.of(store, service)) {
             loops.start("the padding of the " + group.name(), PAD_PAUSE,

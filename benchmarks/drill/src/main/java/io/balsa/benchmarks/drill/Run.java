@@ -24,6 +24,8 @@ import io.balsa.raft.spi.Levels;
 public final class Run {
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(30);
     private static final int SAMPLES = 240;
+    /** A leak shows sooner under more operations; under faults, the restarts need the processors. */
+    private static final int STEADY_PACE = 4;
     private static final int FORMER_LEVEL = 2;
     /** Nodes that restart often would spend most of their time in the optimising compiler. */
     private static final List<String> UNDER_FAULTS =
@@ -108,7 +110,7 @@ public final class Run {
         final Random seeds = new Random(options.seed);
         final Loops clients = new Loops(journal, broken::countDown);
         final Load load = new Load(store, service, serviceProgram.client(), journal, clients);
-        load.start(seeds, options.bug, storeProgram::hasNewestLevel);
+        load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasNewestLevel);
         journal.note("the load begins");
 
         final Loops lanes = new Loops(journal, broken::countDown);
