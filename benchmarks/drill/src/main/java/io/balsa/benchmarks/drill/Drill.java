@@ -68,6 +68,7 @@ public final class Drill {
             throw new IllegalArgumentException("none of the faults is possible here");
         }
 
+        rehearse();
         final Path dir = Files.createTempDirectory(Files.createDirectories(out), "seed-" + options.seed + "-");
         final Path buffers = Files.createTempDirectory(AeronConfig.defaultDirectoryBase(), "balsa-drill-");
         final CompletableFuture<Process> run = new CompletableFuture<>();
@@ -131,6 +132,18 @@ public final class Drill {
             }
             return status == 0;
         }
+    }
+
+    /**
+     * Lets the launcher note a node's classes, as it does before the first node of each build. That would otherwise
+     * lengthen the first fault. The command line is refused afterwards, so no node starts.
+     */
+    private static void rehearse() throws IOException, InterruptedException {
+        final ProcessBuilder launcher = new ProcessBuilder(ROOT.resolve("kv/bin/balsa").toString(), "node", "--id",
+            "none").redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        launcher.environment().keySet().removeIf(variable -> variable.startsWith("BALSA_"));
+        launcher.environment().put("BALSA_JAVA", javaExecutable());
+        launcher.start().waitFor();
     }
 
     private static void cleanUp(CompletableFuture<Process> run, Path dir, Path buffers) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 import io.balsa.kv.KvException;
 import io.balsa.raft.spi.Levels;
@@ -17,7 +16,9 @@ import io.balsa.raft.spi.RaftException;
 final class Faults {
     private static final List<Long> CLOCK_STEPS_S = List.of(5L, -5L, 3_600L, -3_600L, 400 * 86_400L, -400 * 86_400L);
     private static final Duration CLOCK_LAG = Duration.ofSeconds(2);
-    private static final int PAD_BYTES = 512 << 10;
+    private static final int PAD_BYTES = 256 << 10;
+    private static final int PADS_MISSED = 3;
+    private static final Duration LONGEST_FILL = Duration.ofSeconds(30);
 
     private final Group group;
     private final Site site;
@@ -145,19 +146,26 @@ final class Faults {
         Thread.sleep(CLOCK_LAG);
     }
 
-    /** A log allocates ahead, so it notices the full disk only after up to two segments. */
+    /** A log allocates ahead, so it is padded until the node falls behind. That takes up to two segments. */
     private void fillDisk(Node node, Duration length) throws IOException, InterruptedException {
-        final long deadlineNs = journal.nowNs() + TimeUnit.SECONDS.toNanos(20);
-        for (int padded = 0; padded <= 2 * Program.SEGMENT_BYTES && journal.nowNs() < deadlineNs; padded += PAD_BYTES) {
+        final long deadlineNs = journal.nowNs() + LONGEST_FILL.toNanos();
+        long appliedIndex = 0;
+        int missed = 0;
+        while (missed < PADS_MISSED && node.runs() && journal.nowNs() < deadlineNs) {
             site.fill(node.place()); // compaction frees space
             try {
                 group.program().pad(PAD_BYTES);
+                final long before = appliedIndex;
+                appliedIndex = group.program().status(node).appliedIndex();
+                missed = appliedIndex == before ? missed + 1 : 0;
             } catch (RaftException | KvException e) {
                 Thread.sleep(100); // the leader steps down
             }
         }
+        if (missed < PADS_MISSED) {
+            journal.note("the log of " + node + " did not run out of space in " + LONGEST_FILL.toSeconds() + " s");
+        }
         Thread.sleep(length.dividedBy(2));
-        node.runs();
         site.free(node.place());
     }
 

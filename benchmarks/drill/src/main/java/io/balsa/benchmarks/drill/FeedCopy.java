@@ -23,24 +23,27 @@ final class FeedCopy {
         this.journal = journal;
     }
 
-    /** Follows the feed up to a state that a member has shown. If {@code feed} throws, a later call goes on. */
-    void compare(LookOutcome.Seen<Ledger.State> seen, Function<Feed.Position, Feed<Ledger.Order>> feed) {
+    /**
+     * Follows the feed up to a state that a member has shown, and returns whether it got there. If {@code feed} throws,
+     * a later call goes on.
+     */
+    boolean compare(LookOutcome.Seen<Ledger.State> seen, Function<Feed.Position, Feed<Ledger.Order>> feed) {
         if (!seen.value().disorder().isEmpty() && !disorderIsReported) {
             disorderIsReported = true;
             journal.finding("service: " + seen.value().disorder());
         }
         if (position == null) {
             load(seen);
-            return;
+            return false;
         }
         while (position.index() < seen.index()) {
             if (!(feed.apply(position) instanceof Feed.Batch<Ledger.Order> batch)) {
                 reloads.incrementAndGet();
                 load(seen);
-                return;
+                return false;
             }
             if (batch.next().index() == position.index()) {
-                return; // the member is cut off
+                return false; // the member is cut off
             }
             for (Feed.Entry<Ledger.Order> entry : batch.entries()) {
                 if (entry instanceof Feed.Command<Ledger.Order> command) {
@@ -49,15 +52,19 @@ final class FeedCopy {
             }
             position = batch.next();
         }
+        final long appliedBefore = copy.snapshot().applied();
         while (!ahead.isEmpty() && ahead.getFirst().index() <= seen.index()) {
             copy.apply(ahead.removeFirst().command());
         }
-        comparisons.incrementAndGet();
+        if (copy.snapshot().applied() > appliedBefore) {
+            comparisons.incrementAndGet();
+        }
         if (!copy.snapshot().equals(seen.value())) {
             journal.finding("service: the feed gives another state than a member has at index " + seen.index()
                 + "\nfeed:   " + copy.snapshot() + "\nmember: " + seen.value());
             load(seen);
         }
+        return true;
     }
 
     private void load(LookOutcome.Seen<Ledger.State> seen) {
@@ -66,6 +73,7 @@ final class FeedCopy {
         position = Feed.Position.after(seen.index());
     }
 
+    /** Returns how many comparisons followed commands that came from the feed. */
     long comparisons() {
         return comparisons.get();
     }

@@ -100,8 +100,8 @@ final class Load {
         };
     }
 
-    private void compareFeed() {
-        feedCopy.compare(client.look(Ledger.STATE, "", Reading.ANYWHERE, Program.TIMEOUT),
+    private boolean compareFeed() {
+        return feedCopy.compare(client.look(Ledger.STATE, "", Reading.ANYWHERE, Program.TIMEOUT),
             position -> client.feed(position, 1 << 20, Program.TIMEOUT).map(Ledger.ORDERS::decode));
     }
 
@@ -116,12 +116,9 @@ final class Load {
     void judge() throws IOException, InterruptedException {
         storeRounds.judgeAll(storeAccess);
         serviceRounds.judgeAll(serviceAccess);
-        service.await("the feed", () -> {
-            final long before = feedCopy.comparisons();
-            compareFeed();
-            return feedCopy.comparisons() > before;
-        });
-        if (tenures.size() == 0 || latencies().stream().anyMatch(group -> group.answered() == 0)) {
+        service.await("the feed", this::compareFeed);
+        if (tenures.size() == 0 || feedCopy.comparisons() == 0
+            || latencies().stream().anyMatch(group -> group.answered() == 0)) {
             journal.finding("a part of the load was never answered: " + this);
         }
     }

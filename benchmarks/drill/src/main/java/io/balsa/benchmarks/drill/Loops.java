@@ -25,17 +25,22 @@ final class Loops {
     }
 
     void start(String name, Duration pause, Step step) {
-        threads.add(Thread.ofPlatform().daemon().name(name).start(() -> {
-            try {
-                do {
-                    step.run();
-                } while (rest(pause));
-            } catch (IOException | InterruptedException | RuntimeException e) {
-                System.getLogger(Loops.class.getName()).log(System.Logger.Level.ERROR, name + " has failed", e);
-                journal.finding(name + " cannot go on: " + e);
-                onFailure.run();
-            }
-        }));
+        threads.add(Thread.ofPlatform().daemon().name(name).start(() -> once(name, () -> {
+            do {
+                step.run();
+            } while (rest(pause));
+        })));
+    }
+
+    /** Runs a step on the caller's thread. */
+    void once(String name, Step step) {
+        try {
+            step.run();
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
+            System.getLogger(Loops.class.getName()).log(System.Logger.Level.ERROR, name + " has failed", e);
+            journal.finding(name + " cannot go on: " + e);
+            onFailure.run();
+        }
     }
 
     /** Waits, and returns false as soon as the loops are to stop. */

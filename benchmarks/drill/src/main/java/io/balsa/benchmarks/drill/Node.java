@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.benchmarks.hosts.Child;
-import io.balsa.node.ExitStatus;
 import org.agrona.IoUtil;
 
 /** Runs the process of one member, and reports an end that the drill did not cause. */
 final class Node {
-    private static final int CRASHED = 134;
+    private static final int STOPPED_BY_SIGTERM = 143;
     private static final int STOP_SECONDS = 60;
 
     private final String name;
@@ -42,19 +41,13 @@ final class Node {
         endIsNoted = false;
     }
 
-    /** Returns whether the process runs. An end by itself is a finding, unless a full disk explains it. */
+    /** Returns whether the process runs. An end by itself is a finding. */
     synchronized boolean runs() throws IOException {
         if (process == null || process.isAlive()) {
             return process != null;
         }
         if (!endIsNoted) {
-            final int status = process.exitValue();
-            final String end = name + " has ended with status " + status;
-            if (site.isFilled(place) && (status == ExitStatus.FAILED || status == CRASHED)) {
-                journal.note(end + " on its full disk, as documented");
-            } else {
-                journal.finding(end + "; see " + name + ".log");
-            }
+            journal.finding(name + " has ended with status " + process.exitValue() + "; see " + name + ".log");
             ended();
         }
         return false;
@@ -74,6 +67,8 @@ final class Node {
             process.toHandle().destroy();
             if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
                 journal.finding(name + " still runs " + STOP_SECONDS + " s after SIGTERM");
+            } else if (process.exitValue() != STOPPED_BY_SIGTERM) {
+                journal.finding(name + " has ended with status " + process.exitValue() + " after SIGTERM");
             }
             process.destroyForcibly().onExit().join();
             ended();

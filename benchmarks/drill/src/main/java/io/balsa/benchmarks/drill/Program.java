@@ -6,14 +6,17 @@ import java.util.stream.Collectors;
 
 /** Starts and administers the members of one kind of group. A call that the group fails to answer throws. */
 interface Program {
-    /** Small enough that segments, snapshots and compaction occur within minutes. */
-    int SEGMENT_BYTES = 16 << 20;
+    /** Small enough that snapshots and compaction occur within minutes. */
     int SNAPSHOT_EVERY_BYTES = 8 << 20;
     int KEEP_LOG_BYTES = 4 << 20;
     Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Says what the directory of a starting member holds. */
     enum Start { FOUND, AGAIN, REBUILD, JOIN }
+
+    /** Holds what differs between a run with faults and a steady one. */
+    record Setup(List<String> jvmOptions, int segmentBytes) {
+    }
 
     /** Holds what a member says of itself. */
     record Status(boolean leads, boolean votes, int level, long commitIndex, long appliedIndex) {
@@ -29,7 +32,7 @@ interface Program {
     /** Puts a running newcomer in the place of a member, and returns whether that is complete. */
     boolean replace(Node leaving, Node newcomer);
 
-    /** Adds about so many bytes to the log, and none to the state. */
+    /** Adds about so many bytes to the log. The state keeps at most the last padding. */
     void pad(int bytes);
 
     static String peers(List<Node> members) {

@@ -27,9 +27,13 @@ public final class Run {
     /** A leak shows sooner under more operations; under faults, the restarts need the processors. */
     private static final int STEADY_PACE = 4;
     private static final int FORMER_LEVEL = 2;
-    /** Nodes that restart often would spend most of their time in the optimising compiler. */
-    private static final List<String> UNDER_FAULTS =
-        List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1");
+    /**
+     * Nodes that restart often would spend most of their time in the optimising compiler. Short segments let a full disk
+     * reach the log within seconds.
+     */
+    private static final Program.Setup UNDER_FAULTS =
+        new Program.Setup(List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1"), 4 << 20);
+    private static final int STEADY_SEGMENT_BYTES = 16 << 20;
 
     private final Options options;
     private final Set<Fault> faults;
@@ -49,11 +53,12 @@ public final class Run {
         this.site = site;
         this.journal = journal;
         sampleEvery = Duration.ofNanos(Math.max(options.lengthNs() / SAMPLES, TimeUnit.SECONDS.toNanos(5)));
-        final List<String> jvmOptions = options.steady ? Resources.probeOptions(work, sampleEvery) : UNDER_FAULTS;
+        final Program.Setup setup = !options.steady ? UNDER_FAULTS
+            : new Program.Setup(Resources.probeOptions(work, sampleEvery), STEADY_SEGMENT_BYTES);
         final List<Site.Place> first = site.places().subList(0, Site.PLACES / 2);
         final List<Site.Place> second = site.places().subList(Site.PLACES / 2, Site.PLACES);
-        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), jvmOptions);
-        serviceProgram = new ServiceProgram(second, work.resolve("client.key"), jvmOptions, options.bug);
+        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), setup);
+        serviceProgram = new ServiceProgram(second, work.resolve("client.key"), setup, options.bug);
         store = new Group("store", storeProgram, site, first, journal);
         service = new Group("service", serviceProgram, site, second, journal);
     }
@@ -79,7 +84,7 @@ public final class Run {
             report.lines().forEach(System.out::println);
             System.out.println(page);
             System.exit(report.findings().isEmpty() ? ExitStatus.OK : ExitStatus.NEGATIVE);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             System.getLogger(Run.class.getName()).log(System.Logger.Level.ERROR, "the drill cannot run", e);
             System.err.println("drill: cannot run: " + e + "; see the logs in " + dir);
             System.exit(ExitStatus.FAILED);
@@ -152,31 +157,38 @@ public final class Run {
         service.awaitLevel(Levels.newest());
     }
 
-    /** Each group and the link have a schedule of their own, so their faults overlap. */
+    /** Each group and the link have a schedule of their own, so their faults overlap. Returns after the upgrade. */
     private void startFaults(Loops lanes, Random seeds) {
+        startFaultsOfLink(lanes, new Random(seeds.nextLong()));
+        startFaultsOf(service, lanes, new Random(seeds.nextLong()));
+        if (faults.contains(Fault.UPGRADE)) {
+            lanes.once("the upgrade", () -> {
+                Thread.sleep(Duration.ofSeconds(3)); // the former version writes first
+                new Faults(store, site, journal).upgrade(storeProgram);
+            });
+        }
+        startFaultsOf(store, lanes, new Random(seeds.nextLong()));
+    }
+
+    private void startFaultsOf(Group group, Loops lanes, Random random) {
         final List<Fault> ofGroups =
             faults.stream().filter(fault -> fault != Fault.UPGRADE && !Fault.OF_THE_LINK.contains(fault)).toList();
-        for (Group group : List.of(store, service)) {
+        if (!ofGroups.isEmpty()) {
             final Faults injector = new Faults(group, site, journal);
-            final Schedule schedule = new Schedule(ofGroups, new Random(seeds.nextLong()));
+            final Schedule schedule = new Schedule(ofGroups, random);
             lanes.start("the faults of the " + group.name(), Duration.ZERO, () -> {
-                if (group == store && !storeProgram.outdated().isEmpty()) {
-                    Thread.sleep(Duration.ofSeconds(3)); // the former version writes first
-                    injector.upgrade(storeProgram);
-                } else if (ofGroups.isEmpty()) {
-                    group.start();
-                    lanes.rest(Duration.ofSeconds(1));
-                } else {
-                    final Schedule.Step step = schedule.next();
-                    if (lanes.rest(step.rest())) {
-                        injector.inject(step);
-                    }
+                final Schedule.Step step = schedule.next();
+                if (lanes.rest(step.rest())) {
+                    injector.inject(step);
                 }
             });
         }
+    }
+
+    private void startFaultsOfLink(Loops lanes, Random random) {
         final List<Fault> ofLink = faults.stream().filter(Fault.OF_THE_LINK::contains).toList();
         if (!ofLink.isEmpty()) {
-            final Schedule schedule = new Schedule(ofLink, new Random(seeds.nextLong()));
+            final Schedule schedule = new Schedule(ofLink, random);
             lanes.start("the faults of the link", Duration.ZERO, () -> {
                 final Schedule.Step step = schedule.next();
                 if (lanes.rest(step.rest().multipliedBy(5))) {

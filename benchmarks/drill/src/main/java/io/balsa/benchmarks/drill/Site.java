@@ -126,11 +126,17 @@ final class Site {
         return processes.get(place);
     }
 
-    /** Removes what the ended process of a place has left in shared memory. */
+    /** Removes what the ended process of a place has left in shared memory, and keeps the JVM's report of a crash. */
     synchronized void sweep(Place place) throws IOException {
         final Process ended = processes.remove(place);
         if (ended != null && faults.contains(Fault.CLOCK)) {
             Clocks.forget(ended.pid());
+        }
+        if (ended != null) {
+            final Path crash = place.home().resolve("hs_err_pid" + ended.pid() + ".log");
+            if (Files.exists(crash)) {
+                Files.move(crash, dir.resolve(crash.getFileName()));
+            }
         }
         IoUtil.delete(place.buffers().toFile(), true);
         if (!isClosed) {
@@ -164,14 +170,10 @@ final class Site {
                 ballast.write(block);
             }
         } catch (IOException full) {
-            if (!isFilled(place)) {
+            if (Files.notExists(ballast(place))) {
                 throw full;
             }
         }
-    }
-
-    boolean isFilled(Place place) {
-        return Files.exists(ballast(place));
     }
 
     void free(Place place) throws IOException {

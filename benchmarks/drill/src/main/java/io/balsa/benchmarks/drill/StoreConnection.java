@@ -60,7 +60,11 @@ final class StoreConnection implements AutoCloseable {
                 socket.setSoTimeout(TIMEOUT_MS);
                 socket.connect(HostPort.parse(address.get()).resolved(), TIMEOUT_MS);
                 in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-                exchange(List.of(List.of(readsHere ? "READONLY" : "READWRITE")));
+                final List<String> mode = List.of(readsHere ? "READONLY" : "READWRITE");
+                final List<String> answer = exchange(List.of(mode));
+                if (!answer.equals(List.of("OK"))) {
+                    journal.finding("store: " + mode + " was answered " + answer);
+                }
             }
             isSent = true;
             final List<String> reply = exchange(commands);

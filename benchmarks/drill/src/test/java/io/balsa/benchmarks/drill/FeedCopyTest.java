@@ -43,13 +43,13 @@ final class FeedCopyTest {
     }
 
     @Test
-    void goneLoadsTheState() {
+    void goneLoadsTheStateAndProvesNothing() {
         follow(List.of(), List.of());
         member.apply(append(1));
         copy.compare(new LookOutcome.Seen<>(1, member.snapshot()), position -> new Feed.Gone<>("compacted"));
         copy.compare(new LookOutcome.Seen<>(1, member.snapshot()), position -> new Feed.Gone<>("compacted"));
         assertEquals(List.of(), journal.findings());
-        assertEquals("2 comparisons with the feed, 1 reloads after Gone", copy.toString());
+        assertEquals("0 comparisons with the feed, 1 reloads after Gone", copy.toString());
     }
 
     /** A command's index is its number in the stream. */
