@@ -105,5 +105,19 @@
  * <li>A rebuild treats one bad vote slot as a lost vote, since damage looks like a torn write. It leaves a sound
  * directory alone, since the option tends to stay in a service's command line.
  * </ul>
+ *
+ * <h2>Reading the log as a Chronicle Queue</h2>
+ * With either writer, which {@code MmapConfig.withWriter} chooses, a stock tailer reads the commands of a run, as
+ * {@code StockTailerTest} does.
+ * <ul>
+ * <li>Read a stopped node or a copy, from the start, and always {@code readOnly}: after a crash, another appender
+ * cannot continue the queue.
+ * <li>The log also holds entries that never committed, and a later entry of the same index replaces an earlier one.
+ * <li>A tailer verifies no checksum, and skips a segment whose front was compacted; {@code balsa log dump} handles
+ * both.
+ * <li>Chronicle logs to SLF4J; its warnings about JNA and affinity are harmless. Balsa turns its banner off in the
+ * whole JVM, unless you set {@code -Dchronicle.announcer.disable=false}. Queues of your own keep their settings, so
+ * they start the disk monitor unless you set {@code chronicle.disk.monitor.disable}.
+ * </ul>
  */
 package io.balsa.mmap;

@@ -50,6 +50,63 @@
  *
  * <p>{@code RecordCodec.encode}, used by itself, knows no level. It writes the old form where that loses nothing, and
  * otherwise the new one, which 98f7ee6 refuses. A rescue does the same.
+ *
+ * <h2>A large state</h2>
+ * Persistent collections let {@code snapshot()} return the state without a copy.
+ * <table class="striped">
+ * <tr><th>declare <th>in place of <th>stored as
+ * <tr><td>{@code TreePMap} or {@code PSortedMap} <td>{@code Map}, {@code TreeMap} <td>a map, in the natural order of
+ * its keys
+ * <tr><td>{@code TreePSet} or {@code PSortedSet} <td>{@code Set}, {@code TreeSet} <td>an array, in the natural order
+ * <tr><td>{@code TreePVector} or {@code PVector} <td>{@code List} <td>an array
+ * </table>
+ * <ul>
+ * <li>They nest in records and in each other, and their elements must be immutable too. Balsa refuses the hashed kinds,
+ * since their order can differ between JVMs.
+ * <li>A change takes logarithmic time and leaves garbage, about 20 tree nodes with a million keys.
+ * <li>A snapshot keeps replaced values alive until it is written. Members write one after the other;
+ * {@code takeSnapshot} and {@code backup} write at once.
+ * <li>{@code stateHash} runs between commands as well. Keep it as a running sum of {@code StateHash.of} over the
+ * entries.
+ * <li>A program can change over from plain collections and open its snapshots, if keys and elements are comparable, not
+ * null, and distinct in that order. A snapshot in which two compare as equal, such as the decimals 1.0 and 1.00, is
+ * refused. A changed {@code Map} or {@code Set} iterates in natural order, not insertion order: if {@code apply}
+ * iterates over it, old entries may replay with another result.
+ * </ul>
+ *
+ * <h2>Values that cannot come back</h2>
+ * Writing refuses a null key, a sorted component with a comparator, and a value that its constructor changes at each
+ * call. The message names the component:
+ * <table class="striped">
+ * <tr><th>in <th>what happens
+ * <tr><td>a command <td>{@code submit} throws {@code IllegalArgumentException}, and sends nothing
+ * <tr><td>a reply <td>the caller gets it; the member warns once, and a repetition ends as {@code REPLY_GONE}
+ * <tr><td>the state <td>the snapshot fails with a warning; the member goes on and keeps its log
+ * </table>
+ *
+ * <p>Of Jackson's annotations only those that give names count, so a component with <code>&#64;JsonIgnore</code> is
+ * stored too. If an added constant or component shares its <code>&#64;JsonProperty</code> with an existing one, put
+ * <code>&#64;JsonAlias</code> with that name on the existing one; otherwise a member stops at data with that name.
+ *
+ * <h2>Commands that throw</h2>
+ * An exception in {@code apply} stops every member. To refuse a command by a reply, decide before the state changes:
+ * <pre>{@code
+ * final BigDecimal share;
+ * try {
+ *     share = pot.divide(BigDecimal.valueOf(parts));
+ * } catch (ArithmeticException e) { // nothing has changed yet
+ *     return new Refused(pot + " cannot be split into " + parts + " equal parts");
+ * }
+ * }</pre>
+ *
+ * <p>The test kit searches for such commands. {@code sample} draws values at the edges of their types, such as zero,
+ * null and the largest number, and leaves out what constructors refuse. The search applies 20,000 of them and fails
+ * with the few that lead to an exception. Where a command needs a valid id or state, mix in commands of your own.
+ * <pre>{@code
+ * final RecordCodec<Command> codec = RecordCodec.of(Command.class);
+ * ThrowingCommands.search(() -> TypedNode.stateMachine(machine.get()),
+ *     (random, number, maxLength) -> codec.encode(codec.sample(random)), 1);
+ * }</pre>
  */
 @NullMarked
 package io.balsa.typed;
