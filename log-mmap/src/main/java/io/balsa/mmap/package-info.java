@@ -119,5 +119,18 @@
  * whole JVM, unless you set {@code -Dchronicle.announcer.disable=false}. Queues of your own keep their settings, so
  * they start the disk monitor unless you set {@code chronicle.disk.monitor.disable}.
  * </ul>
+ *
+ * <h2>Faults of mapped pages</h2>
+ * The JVM reports a page that cannot be fetched late, so the log reads each batch back by a call before it counts.
+ * After such a fault it cuts the file off behind the durable records and stops.
+ *
+ * <h2>Where the mapped writer suffers</h2>
+ * Where the disk stalls for seconds, a store into a mapped page can wait for it, which stops the whole JVM at its next
+ * garbage collection. After a copy by reflink a store can find no space, which can end the JVM with SIGBUS. The log
+ * prevents most of this by making its pages writable beforehand. On btrfs, ZFS, bcachefs, F2FS, NILFS2 and APFS, which
+ * copy on write, and on overlays, a mapped page may always find no space.
+ *
+ * <p>Reading the segment in use to its end fills the page cache with large folios. Each force of the mapped writer then
+ * writes a whole folio, such as 512 KiB, until the next segment.
  */
 package io.balsa.mmap;

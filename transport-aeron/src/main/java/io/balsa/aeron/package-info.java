@@ -72,5 +72,13 @@
  *
  * <p><b>Garbage.</b> The JDK allocates an address for a datagram whose sender differs from the last one, which mostly
  * happens at a leader. A socket for each peer would avoid that, at a system call for each in every turn.
+ *
+ * <h2>Loss and congestion</h2>
+ * One layer repairs loss. The transport numbers its datagrams, the receiver reports which have arrived, and the sender
+ * repeats all gaps of a window together. Raft sends an entry again only after a rejection, a broken connection, or when
+ * the transport has let go of it and the answer is overdue. Its timers add the measured round trip.
+ *
+ * <p>The sender paces its datagrams within a congestion window. The window falls on a loss beside a queue, on heavy
+ * loss, and when the queue exceeds 25 ms; so heartbeats, which have a window of their own, pass a full link.
  */
 package io.balsa.aeron;

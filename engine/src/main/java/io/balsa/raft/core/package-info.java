@@ -49,5 +49,18 @@
  * <li>A hand-over overrides promises, however late its call arrives. So the lease ends before the call, the call holds
  * for one end of the log only, and the lease returns once a later entry is committed.
  * </ul>
+ *
+ * <h2>Changes of members</h2>
+ * A change takes three steps:
+ * <table class="striped">
+ * <tr><th>step <th>who decides <th>ends when
+ * <tr><td>learning <td>the old voters <td>each newcomer has kept pace for an election timeout
+ * <tr><td>joint <td>a majority of the old and a majority of the new voters <td>that entry is committed
+ * <tr><td>settled <td>the new voters <td>the removed members know it, or are silent
+ * </table>
+ *
+ * <p>A member that lost its log may have acknowledged entries that it no longer has. The leader notes its own last
+ * entry when it hears of the loss, and counts the member again once both the member and a majority without it hold that
+ * entry. A member that lost its vote too first learns the term of every other member, and never votes in those terms.
  */
 package io.balsa.raft.core;

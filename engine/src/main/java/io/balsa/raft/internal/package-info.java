@@ -14,5 +14,26 @@
  * interrupt mark that the code may have left, and lets nothing that it throws end a thread.
  *
  * <p>There is no {@code module-info} to hide these packages: Aeron, Agrona and Chronicle Queue are automatic modules.
+ *
+ * <h2>Layers</h2>
+ * A row uses only the rows beneath it.
+ * <table class="striped">
+ * <tr><th>package <th>job
+ * <tr><td>{@code RaftNode}, {@code RaftAgent}, {@code ExactlyOnce} in {@code io.balsa.raft} <td>document the calls and
+ * delegate them
+ * <tr><td>{@code internal} <td>{@code Wiring} builds the parts, {@code DutyCycle} runs them in turn, {@code NodeRunner}
+ * owns the threads
+ * <tr><td>{@code internal.apply} <td>calls the state machine; the group's time; the feed
+ * <tr><td>{@code internal.snapshot} <td>takes, sends and receives snapshots
+ * <tr><td>{@code internal.session} <td>sessions, streams, and forwarding to the leader
+ * <tr><td>{@code internal.call} <td>commands, reads, membership changes and hand-overs that callers wait for
+ * <tr><td>{@code internal.peer} <td>handshake, peer addresses, outgoing messages, flow control
+ * <tr><td>{@code internal.status} <td>members, events, timings, state hashes
+ * <tr><td>{@code internal.thread} <td>threads, and the {@code Mailbox} into the loop
+ * <tr><td>the rest of {@code io.balsa.raft} <td>settings, outcomes, events and status; the rules of a stream
+ * <tr><td>{@code internal.time} <td>what a logged span of time means, for members and for the feed
+ * <tr><td>{@code core}, {@code spi} <td>the rules of Raft, which depend on the Java language alone; the ports, which
+ * are all that adapters know
+ * </table>
  */
 package io.balsa.raft.internal;

@@ -26,5 +26,9 @@
  * length of a table with holes.
  * <li>A RESP3 client gets booleans, big numbers and verbatim strings in their RESP2 form.
  * </ul>
+ *
+ * <h2>Commands in scripts</h2>
+ * Besides the commands on keys, a script may call {@code PING}, {@code ECHO}, {@code SELECT 0}, {@code INFO} and
+ * {@code PUBSUB}; the last two describe the leader. The error for an unknown command names it.
  */
 package io.balsa.kv.script;

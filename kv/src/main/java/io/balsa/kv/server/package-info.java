@@ -11,5 +11,23 @@
  * pubsub      channels and their subscribers
  * connection  one client's requests, from its bytes to its replies
  * </pre>
+ *
+ * <h2>Threads</h2>
+ * Virtual threads share a few carriers, and one gives its carrier up only when it waits. On JDK 21 it keeps it even
+ * then, if it holds a monitor.
+ * <table class="striped">
+ * <tr><th>work <th>thread <th>why
+ * <tr><td>the store's sockets <td>platform, in selector loops <td>a virtual thread for each connection costs several
+ * wake-ups a command
+ * <tr><td>the store's requests that wait: retries, long forwarded requests, blocking commands, handshakes, slow clients
+ * <td>virtual <td>thousands may wait at once
+ * <tr><td>the leader's scripts <td>one virtual thread, while scripts come <td>each builds on the one before
+ * <tr><td>a follower's couriers to the leader <td>platform, and virtual beyond 16 <td>few carry the short requests of
+ * all clients
+ * <tr><td>the store's long computations, such as password hashes <td>platform <td>they would keep a carrier
+ * </table>
+ *
+ * <p>A node has one socket loop for every four processors, from one to four. {@code KvClient} runs on its caller's
+ * thread and waits by parking; a platform thread writes its requests above 32 KiB.
  */
 package io.balsa.kv.server;

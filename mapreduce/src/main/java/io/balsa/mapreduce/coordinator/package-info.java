@@ -36,5 +36,46 @@
  * <li>The election timeout is one second, so tasks that keep every processor busy cause no elections.
  * <li>Workers use {@code RequestLink}, since their addresses are unknown and their messages exceed a Raft frame.
  * </ul>
+ *
+ * <h2>Folders of a job</h2>
+ * The service does not own the folders that a submitter of another account makes.
+ * <table class="striped">
+ * <tr><th>folder <th>made by <th>rights
+ * <tr><td>{@code job-ID} in {@code --work} (by default {@code .mr} in {@code --out}): intermediate files <td>the
+ * workers <td>0700
+ * <tr><td>{@code job-ID-submitted} beside it: the list of inputs, and copies of jars, side files and pipes <td>the
+ * submitter <td>The mode and group of the nearest folder that existed, without a sticky bit; its owner too if root
+ * submits. Whoever may read that folder may read the files, and whoever may write there may replace them
+ * <tr><td>missing folders above those <td>the submitter <td>the same, with the sticky bit
+ * </table>
+ *
+ * <p>Both are removed with the job. Under a sticky bit, as in {@code /tmp}, another account's {@code job-ID-submitted}
+ * stays, empty. A submitter that cannot write in {@code --work} sends its job as below level 3, with a warning and
+ * without copies of jars; a job that needs level 3 or reads a pipe is refused.
+ *
+ * <h2>Submissions</h2>
+ * {@code --lab} adds 38 bytes of heap and a file for each pair of a map and a reduce.
+ *
+ * <p>A new service reaches the newest level once all founders have met. Until then a submission waits: for
+ * {@code --timeout} if it needs level 3, else for at most 5 s.
+ *
+ * <h2>Failures</h2>
+ * The service reacts as follows:
+ * <table class="striped">
+ * <tr><th>event <th>reaction
+ * <tr><td>a worker dies or is cut off <td>its tasks go to others after {@code --lease} (10 s); the files of late
+ * attempts are removed
+ * <tr><td>the leading coordinator dies <td>another leads within about two election timeouts; running tasks continue
+ * <tr><td>the leading coordinator gets SIGTERM <td>it hands over first
+ * <tr><td>a coordinator's disk is lost or damaged <td>the others serve; rebuild or replace it before another one stops
+ * <tr><td>a coordinator joins or moves <td>running workers and clients learn its address from the leader
+ * <tr><td>a majority of coordinators dies <td>workers wait for {@code --patience} (10 min); after a restart the job
+ * resumes
+ * <tr><td>a task fails, or its disk is full <td>it is retried, on another worker if possible
+ * <tr><td>a task ignores its interruption for 2 s <td>its thread is abandoned; {@code mr worker} finishes its other
+ * tasks and restarts under the same pid
+ * <tr><td>an intermediate file is missing or fails its checksum <td>its map runs again
+ * <tr><td>{@code job-ID-submitted} in {@code --work} is lost <td>the job fails, since its list of inputs is there
+ * </table>
  */
 package io.balsa.mapreduce.coordinator;

@@ -5,5 +5,9 @@
  * snapshots on other threads. {@code OffLoopVotes} forces a vote to the disk on one more, while the loop waits and
  * keeps the network alive. When a call of the state machine is slow, a second thread takes over the loop;
  * {@code Baton} says which of the two owns it.
+ *
+ * <h2>Waking</h2>
+ * The loop wakes the log thread once in a cycle, after its messages have left, and after a sleep it reads only the
+ * sockets that hold datagrams.
  */
 package io.balsa.raft.internal.thread;
