@@ -105,8 +105,8 @@
  * <h2>Priorities</h2>
  * <ul>
  * <li>Elections ignore priorities, so the group elects as fast while its favourite is down.
- * <li>A leader hands over to the highest voter above itself that has been *ready* for ten election timeouts. A ready
- * voter keeps pace with the log, applies each commit within an election timeout, has a working disk, and is not
+ * <li>A leader hands over to the highest voter above itself that has been <i>ready</i> for ten election timeouts. A
+ * ready voter keeps pace with the log, applies each commit within an election timeout, has a working disk, and is not
  * stopping.
  * <li>Each attempt doubles this leader's wait for that voter, up to five minutes, until it has seen the voter lead for
  * ten timeouts. A restart resets the waits. After a {@code handOver} to a lower priority, the lead returns once that

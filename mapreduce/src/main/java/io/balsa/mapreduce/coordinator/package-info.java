@@ -77,5 +77,19 @@
  * <tr><td>an intermediate file is missing or fails its checksum <td>its map runs again
  * <tr><td>{@code job-ID-submitted} in {@code --work} is lost <td>the job fails, since its list of inputs is there
  * </table>
+ *
+ * <h2>A service of an older version</h2>
+ * Until its upgrade, a service has these limits:
+ * <table class="striped">
+ * <tr><th>while <th>the service
+ * <tr><td>it is below level 3 <td>takes no commands, side files or map-only jobs, and ends a word at a combining mark.
+ * Each job has a map for each file and the heap cost of {@code --lab}, and its list of splits must fit 2 MiB. Of the
+ * changes to its input a job notices only deletion and truncation; {@code mr submit} warns of that
+ * <tr><td>coordinators of f1143fa or 98f7ee6 run <td>gives jobs no copies of jars, and leaves a pipe's copy in
+ * {@code job-ID-submitted}. These coordinators do not answer {@code mr member}, and {@code mr status} shows them as
+ * unreachable
+ * <tr><td>it is at level 1, as f1143fa founded it <td>changes no members; new addresses need new {@code --members} and
+ * {@code --cluster-id} on all
+ * </table>
  */
 package io.balsa.mapreduce.coordinator;
