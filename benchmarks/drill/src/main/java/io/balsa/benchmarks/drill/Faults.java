@@ -16,9 +16,9 @@ import io.balsa.raft.spi.RaftException;
 final class Faults {
     private static final List<Long> CLOCK_STEPS_S = List.of(5L, -5L, 3_600L, -3_600L, 400 * 86_400L, -400 * 86_400L);
     private static final Duration CLOCK_LAG = Duration.ofSeconds(2);
-    private static final int PAD_BYTES = 256 << 10;
+    private static final int PAD_BYTES = 768 << 10;
     private static final int PADS_MISSED = 3;
-    private static final Duration LONGEST_FILL = Duration.ofSeconds(30);
+    private static final Duration LONGEST_FILL = Duration.ofSeconds(60);
 
     private final Group group;
     private final Site site;

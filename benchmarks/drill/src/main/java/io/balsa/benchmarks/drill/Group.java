@@ -64,6 +64,9 @@ final class Group {
     void start() throws IOException {
         for (Node node : members) {
             if (!node.runs()) {
+                if (node.wasStarted() && starts.get(node) == Program.Start.FOUND) {
+                    throw new IOException(node + " has ended before its group was founded");
+                }
                 node.start(program.command(node, starts.getOrDefault(node, Program.Start.AGAIN), members));
             }
         }

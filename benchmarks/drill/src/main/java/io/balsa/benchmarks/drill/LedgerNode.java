@@ -45,12 +45,11 @@ public final class LedgerNode {
         final Path buffers = Path.of(arguments.next());
         final ClientKey key = ClientKey.read(Path.of(arguments.next()));
         final Ledger ledger = new Ledger(Bug.valueOf(arguments.next()));
-        final int segmentBytes = Integer.parseInt(arguments.next());
 
         final BalsaNode member = BalsaNode.of(id, members, data).cluster(CLUSTER)
             .bootstrap(start == Program.Start.FOUND).rebuild(start == Program.Start.REBUILD)
             .joining(start == Program.Start.JOIN)
-            .log(new MmapConfig(segmentBytes, MmapConfig.defaults().tailBytes()))
+            .log(new MmapConfig(Program.SEGMENT_BYTES, MmapConfig.defaults().tailBytes()))
             .network(network -> network.directoryBase(buffers))
             .raft(raft -> raft.advertise(address).snapshotEveryBytes(Program.SNAPSHOT_EVERY_BYTES)
                 .keepLogBytes(Program.KEEP_LOG_BYTES));

@@ -41,6 +41,10 @@ final class Node {
         endIsNoted = false;
     }
 
+    synchronized boolean wasStarted() {
+        return process != null;
+    }
+
     /** Returns whether the process runs. An end by itself is a finding. */
     synchronized boolean runs() throws IOException {
         if (process == null || process.isAlive()) {

@@ -6,17 +6,14 @@ import java.util.stream.Collectors;
 
 /** Starts and administers the members of one kind of group. A call that the group fails to answer throws. */
 interface Program {
-    /** Small enough that snapshots and compaction occur within minutes. */
+    /** Small enough that segments, snapshots and compaction occur within minutes. */
+    int SEGMENT_BYTES = 16 << 20;
     int SNAPSHOT_EVERY_BYTES = 8 << 20;
     int KEEP_LOG_BYTES = 4 << 20;
     Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Says what the directory of a starting member holds. */
     enum Start { FOUND, AGAIN, REBUILD, JOIN }
-
-    /** Holds what differs between a run with faults and a steady one. */
-    record Setup(List<String> jvmOptions, int segmentBytes) {
-    }
 
     /** Holds what a member says of itself. */
     record Status(boolean leads, boolean votes, int level, long commitIndex, long appliedIndex) {

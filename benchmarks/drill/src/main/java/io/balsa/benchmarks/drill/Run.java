@@ -27,13 +27,9 @@ public final class Run {
     /** A leak shows sooner under more operations; under faults, the restarts need the processors. */
     private static final int STEADY_PACE = 4;
     private static final int FORMER_LEVEL = 2;
-    /**
-     * Nodes that restart often would spend most of their time in the optimising compiler. Short segments let a full disk
-     * reach the log within seconds.
-     */
-    private static final Program.Setup UNDER_FAULTS =
-        new Program.Setup(List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1"), 4 << 20);
-    private static final int STEADY_SEGMENT_BYTES = 16 << 20;
+    /** Nodes that restart often would spend most of their time in the optimising compiler. */
+    private static final List<String> UNDER_FAULTS =
+        List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1");
 
     private final Options options;
     private final Set<Fault> faults;
@@ -53,12 +49,11 @@ public final class Run {
         this.site = site;
         this.journal = journal;
         sampleEvery = Duration.ofNanos(Math.max(options.lengthNs() / SAMPLES, TimeUnit.SECONDS.toNanos(5)));
-        final Program.Setup setup = !options.steady ? UNDER_FAULTS
-            : new Program.Setup(Resources.probeOptions(work, sampleEvery), STEADY_SEGMENT_BYTES);
+        final List<String> jvmOptions = options.steady ? Resources.probeOptions(work, sampleEvery) : UNDER_FAULTS;
         final List<Site.Place> first = site.places().subList(0, Site.PLACES / 2);
         final List<Site.Place> second = site.places().subList(Site.PLACES / 2, Site.PLACES);
-        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), setup);
-        serviceProgram = new ServiceProgram(second, work.resolve("client.key"), setup, options.bug);
+        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), jvmOptions);
+        serviceProgram = new ServiceProgram(second, work.resolve("client.key"), jvmOptions, options.bug);
         store = new Group("store", storeProgram, site, first, journal);
         service = new Group("service", serviceProgram, site, second, journal);
     }

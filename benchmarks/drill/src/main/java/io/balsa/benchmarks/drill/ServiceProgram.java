@@ -20,17 +20,17 @@ import io.balsa.raft.spi.RaftException;
 final class ServiceProgram implements Program {
     private final BalsaClient client;
     private final Path keyFile;
-    private final Setup setup;
+    private final List<String> jvmOptions;
     private final Bug bug;
     private CommandStream<Ledger.Order, Long> padding;
 
-    ServiceProgram(List<Site.Place> places, Path keyFile, Setup setup, Bug bug) {
+    ServiceProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions, Bug bug) {
         final ClientKey key = ClientKey.generate();
         key.write(keyFile);
         this.client = BalsaClient.of(places.stream().map(Site.Place::clientAddress).toList())
             .cluster(LedgerNode.CLUSTER).key(key).open();
         this.keyFile = keyFile;
-        this.setup = setup;
+        this.jvmOptions = jvmOptions;
         this.bug = bug;
     }
 
@@ -40,11 +40,10 @@ final class ServiceProgram implements Program {
 
     @Override
     public List<String> command(Node node, Start start, List<Node> members) {
-        final List<String> command = Drill.java(LedgerNode.class, setup.jvmOptions());
+        final List<String> command = Drill.java(LedgerNode.class, jvmOptions);
         command.add(1, "-Djava.util.logging.SimpleFormatter.format=%1$tT.%1$tL %5$s%6$s%n");
         command.addAll(List.of("" + node.id(), start.name(), Program.peers(members), node.place().clientAddress(),
-            node.place().data().toString(), node.place().buffers().toString(), keyFile.toString(), bug.name(),
-            "" + setup.segmentBytes()));
+            node.place().data().toString(), node.place().buffers().toString(), keyFile.toString(), bug.name()));
         return command;
     }
 

@@ -22,7 +22,7 @@ import io.balsa.raft.spi.Levels;
 /** Runs the store through its launcher, in today's version or in the former one. */
 final class StoreProgram implements Program {
     private final List<String> addresses;
-    private final Setup setup;
+    private final List<String> jvmOptions;
     private final Path keyFile;
     private final KvGroup group;
     private final KvClient padding;
@@ -30,12 +30,12 @@ final class StoreProgram implements Program {
     private volatile String clusterId = "";
     private volatile boolean hasNewestLevel;
 
-    StoreProgram(List<Site.Place> places, Path keyFile, Setup setup) {
+    StoreProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions) {
         final ClusterKey key = ClusterKey.generate(); // administration from another host needs it
         key.write(keyFile);
         this.keyFile = keyFile;
         this.addresses = places.stream().map(Site.Place::clientAddress).toList();
-        this.setup = setup;
+        this.jvmOptions = jvmOptions;
         this.group = KvGroup.of(addresses, TIMEOUT, Credentials.NONE.withClusterKey(key));
         this.padding = KvClient.connect(addresses, TIMEOUT);
     }
@@ -55,10 +55,10 @@ final class StoreProgram implements Program {
         final Path root = outdated.contains(node) ? Drill.formerVersion().resolve("source") : Drill.ROOT;
         final Site.Place place = node.place();
         final List<String> command = new ArrayList<>(List.of("env", "BALSA_JAVA=" + Drill.javaExecutable(),
-            "BALSA_OPTS=-XX:+PerfDisableSharedMem " + String.join(" ", setup.jvmOptions()),
+            "BALSA_OPTS=-XX:+PerfDisableSharedMem " + String.join(" ", jvmOptions),
             root.resolve("kv/bin/balsa").toString(), "node", "--stop-with-parent", "--id", "" + node.id(), "--dir",
             place.data().toString(), "--aeron-dir", place.buffers().toString(), "--resp-bind", place.host(),
-            "--resp-port", "" + place.clientPort(), "--log-segment", (setup.segmentBytes() >> 20) + "MiB",
+            "--resp-port", "" + place.clientPort(), "--log-segment", (SEGMENT_BYTES >> 20) + "MiB",
             "--snapshot-every", (SNAPSHOT_EVERY_BYTES >> 20) + "MiB", "--keep-log", (KEEP_LOG_BYTES >> 20) + "MiB"));
         command.addAll(List.of("--cluster-key-file", keyFile.toString()));
         final String peers = Program.peers(members);
