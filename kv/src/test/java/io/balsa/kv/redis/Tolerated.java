@@ -1,5 +1,6 @@
 package io.balsa.kv.redis;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +26,8 @@ final class Tolerated {
             case "HSCAN", "SSCAN", "ZSCAN" -> !words.get(2).equals("0");
             // A third argument came with Redis 7.2.
             case "ZRANK", "ZREVRANK" -> words.size() > 3;
+            // Redis 7.0 overflows when it negates the least rank; Balsa refuses that rank, as later versions do.
+            case "LPOS" -> Collections.indexOfSubList(words, List.of("RANK", "" + Long.MIN_VALUE)) >= 0;
             // The clocks differ, and with ~ Redis trims only whole blocks.
             case "XADD", "XTRIM" -> words.contains("*") || (words.contains("~") && !words.contains("1000"));
             default -> false;
