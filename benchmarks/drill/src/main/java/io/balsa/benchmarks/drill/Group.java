@@ -138,6 +138,7 @@ final class Group {
                 if (value.isPresent()) {
                     return value.get();
                 }
+                failure = "";
             } catch (RaftException | KvException e) {
                 failure = "; last failure: " + e.getMessage();
             }

@@ -107,8 +107,8 @@ final class Load {
 
     /** Stops the clients. */
     void stop() throws InterruptedException {
+        latencies().forEach(Latencies::finish); // the wait for the checks is no outage
         loops.stop();
-        latencies().forEach(Latencies::finish);
         tenures.violations().forEach(journal::finding);
     }
 

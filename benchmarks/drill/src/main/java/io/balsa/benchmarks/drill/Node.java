@@ -60,7 +60,7 @@ final class Node {
     /** Sends SIGKILL, and waits for the end. */
     synchronized void kill() throws IOException {
         if (runs()) {
-            process.destroyForcibly().onExit().join();
+            killProcess();
             ended();
         }
     }
@@ -74,7 +74,7 @@ final class Node {
             } else if (process.exitValue() != STOPPED_BY_SIGTERM) {
                 journal.finding(name + " has ended with status " + process.exitValue() + " after SIGTERM");
             }
-            process.destroyForcibly().onExit().join();
+            killProcess();
             ended();
         }
     }
@@ -90,6 +90,12 @@ final class Node {
     void wipe() throws IOException {
         kill();
         IoUtil.delete(place.data().toFile(), false);
+    }
+
+    /** Unlike the process, its handle leaves the output open until it is read. */
+    private void killProcess() {
+        process.toHandle().destroyForcibly();
+        process.onExit().join();
     }
 
     private void ended() throws IOException {

@@ -71,7 +71,7 @@ public final class Run {
         try {
             journal.note("starting six nodes " + (isolated ? "in namespaces" : "on loopback") + "; logs in " + dir);
             logTo(dir.resolve("drill.log"));
-            final Site site = new Site(dir, Path.of(args[1]), isolated, faults);
+            final Site site = new Site(dir, Path.of(args[1]), isolated, faults, journal);
             final Run run = new Run(Options.parse(arguments), faults, site, dir.resolve(Site.WORK), journal);
             Runtime.getRuntime().addShutdownHook(new Thread(run::close, "close"));
             final Report report = run.perform("benchmarks/bin/drill " + String.join(" ", arguments));
@@ -154,7 +154,6 @@ public final class Run {
 
     /** Each group and the link have a schedule of their own, so their faults overlap. Returns after the upgrade. */
     private void startFaults(Loops lanes, Random seeds) {
-        startFaultsOfLink(lanes, new Random(seeds.nextLong()));
         startFaultsOf(service, lanes, new Random(seeds.nextLong()));
         if (faults.contains(Fault.UPGRADE)) {
             lanes.once("the upgrade", () -> {
@@ -163,6 +162,7 @@ public final class Run {
             });
         }
         startFaultsOf(store, lanes, new Random(seeds.nextLong()));
+        startFaultsOfLink(lanes, new Random(seeds.nextLong())); // the former version has no congestion control
     }
 
     private void startFaultsOf(Group group, Loops lanes, Random random) {

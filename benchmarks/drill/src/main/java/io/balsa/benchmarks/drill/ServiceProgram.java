@@ -41,7 +41,7 @@ final class ServiceProgram implements Program {
     @Override
     public List<String> command(Node node, Start start, List<Node> members) {
         final List<String> command = Drill.java(LedgerNode.class, jvmOptions);
-        command.add(1, "-Djava.util.logging.SimpleFormatter.format=%1$tT.%1$tL %5$s%6$s%n");
+        command.add(1, "-Djava.util.logging.SimpleFormatter.format=%5$s%6$s%n");
         command.addAll(List.of("" + node.id(), start.name(), Program.peers(members), node.place().clientAddress(),
             node.place().data().toString(), node.place().buffers().toString(), keyFile.toString(), bug.name()));
         return command;

@@ -1,8 +1,10 @@
 package io.balsa.benchmarks.drill;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -32,6 +34,7 @@ final class Site {
 
     private final Path dir;
     private final Set<Fault> faults;
+    private final Journal journal;
     private final Optional<Hosts> hosts;
     private final List<Place> places = new ArrayList<>();
     private final Map<Place, Process> processes = new HashMap<>();
@@ -67,8 +70,9 @@ final class Site {
     }
 
     /** Lays out the places. With {@code isolated}, this process must be {@link Hosts#isolated}. */
-    Site(Path dir, Path buffers, boolean isolated, Set<Fault> faults) throws IOException {
+    Site(Path dir, Path buffers, boolean isolated, Set<Fault> faults, Journal journal) throws IOException {
         this.dir = dir;
+        this.journal = journal;
         this.faults = faults;
         final Path work = Files.createDirectories(dir.resolve(WORK));
         hosts = isolated ? Optional.of(Hosts.create(PLACES, work)) : Optional.empty();
@@ -118,12 +122,25 @@ final class Site {
         final List<String> timed = !faults.contains(Fault.CLOCK) ? command
             : Stream.concat(Clocks.prefix(place.home()).stream(), command.stream()).toList();
         final ProcessBuilder builder = new ProcessBuilder(hosts.map(all -> all.on(place.number(), timed)).orElse(timed))
-            .directory(place.home().toFile()).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(dir.resolve(name + ".log").toFile()));
+            .directory(place.home().toFile()).redirectErrorStream(true);
         // The user's settings could name another cluster.
         builder.environment().keySet().removeIf(variable -> variable.startsWith("BALSA_"));
-        processes.put(place, builder.start());
-        return processes.get(place);
+        final Process process = builder.start();
+        processes.put(place, process);
+        Thread.ofPlatform().daemon().name(name + "-log").start(() -> keepLog(process, dir.resolve(name + ".log")));
+        return process;
+    }
+
+    /** Puts the drill's time before each line, since a node's clock may be wrong. */
+    private void keepLog(Process process, Path log) {
+        try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                Files.writeString(log, Journal.time(journal.nowNs()) + " " + line + "\n", StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+            }
+        } catch (IOException e) {
+            journal.finding(log + " cannot be kept: " + e);
+        }
     }
 
     /** Removes what the ended process of a place has left in shared memory, and keeps the JVM's report of a crash. */
