@@ -64,6 +64,7 @@ final class MmapRaftLog implements RaftLog {
     private long persistedTerm;
     private long countedIndex;
     private long forcedIndex;
+    private boolean hasRefused;
     private boolean inBatch;
     private boolean owesWake;
     private boolean closed;
@@ -149,7 +150,10 @@ final class MmapRaftLog implements RaftLog {
         if (preparer.isSpareSpent()) {
             return durable == appended ? Room.DISK_FULL : Room.BUSY;
         }
-        if (appended + needed <= progress.limitAlone()) {
+        // Once a command has found no room, what is left stays unused. Otherwise a rest that is too short for any
+        // command would hide the full disk from the node, which would go on leading.
+        hasRefused &= preparer.isRefused();
+        if (!hasRefused && appended + needed <= progress.limitAlone()) {
             return Room.YES;
         }
         // The limit first: the writer takes the prepared segment before it publishes limits that count on the next one.
@@ -158,7 +162,9 @@ final class MmapRaftLog implements RaftLog {
             return appended + needed <= limitWithNext ? Room.YES : Room.BUSY;
         }
         // What is not written yet is counted generously: only when all is written is it known how little is left.
-        return preparer.isRefused() && durable == appended ? Room.DISK_FULL : Room.BUSY;
+        final boolean isFull = preparer.isRefused() && durable == appended;
+        hasRefused |= isFull;
+        return isFull ? Room.DISK_FULL : Room.BUSY;
     }
 
     @Override

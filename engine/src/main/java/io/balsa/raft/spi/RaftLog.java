@@ -65,7 +65,9 @@ public interface RaftLog extends AutoCloseable {
 
     /**
      * Whether entries with {@code bytes} of commands in all can be appended now. The log keeps a reserve, so that a
-     * no-op and a truncation always fit: a leader's no-op is appended without asking.
+     * no-op and a truncation always fit: a leader's no-op is appended without asking. After {@link Room#DISK_FULL}
+     * for any length, the log refuses all lengths until there is space: the node asks for 0 bytes to learn whether its
+     * disk is full.
      *
      * @throws OutOfMemoryError when memory for so many bytes was refused; the log is unchanged
      */

@@ -105,6 +105,20 @@ public abstract class RaftLogFaultContract extends RaftLogContract {
         awaitPersisted(last + 2, 2);
     }
 
+    @Test
+    void aLogThatRefusesALongCommandIsFullForShortOnesToo() throws Exception {
+        append(1, "first");
+        awaitPersisted(1, 1);
+        setDiskFull(true);
+        final String command = "x".repeat(log().maxCommandLength());
+        await(RaftLog.Room.DISK_FULL, command);
+        assertEquals(RaftLog.Room.DISK_FULL, log().roomFor(0), "by this answer a leader knows that it should step down");
+
+        setDiskFull(false);
+        await(RaftLog.Room.YES, "short");
+        await(RaftLog.Room.YES, command);
+    }
+
     /** Appends while there is room, until the log gives this answer. */
     private void await(RaftLog.Room answer, String command) {
         final long deadline = System.nanoTime() + DEADLINE_NANOS;
