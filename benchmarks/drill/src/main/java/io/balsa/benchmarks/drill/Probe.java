@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
+import javax.management.JMException;
+import javax.management.ObjectName;
+
 import com.sun.management.UnixOperatingSystemMXBean;
 
 /**
@@ -15,6 +18,8 @@ import com.sun.management.UnixOperatingSystemMXBean;
  */
 public final class Probe {
     static final String FILE = "samples";
+
+    private static final Path STATUS = Path.of("/proc/self/status");
 
     private Probe() {
     }
@@ -28,23 +33,34 @@ public final class Probe {
                         StandardOpenOption.APPEND);
                     Thread.sleep(Long.parseLong(intervalMs));
                 }
-            } catch (IOException | InterruptedException e) {
+            } catch (IOException | JMException | InterruptedException e) {
                 System.err.println("the drill's probe has stopped: " + e);
             }
         });
     }
 
     /** Returns heap, native memory, descriptors and threads. Native memory is -1 on systems other than Linux. */
-    private static String sample() throws IOException {
+    private static String sample() throws IOException, JMException {
         System.gc();
         final MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        final Path status = Path.of("/proc/self/status");
-        // The heap is touched at the start, so all of it is resident.
-        final long beside = Files.notExists(status) ? -1 : Files.readAllLines(status).stream()
-            .filter(line -> line.startsWith("RssAnon:") || line.startsWith("RssShmem:"))
-            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10).sum() - heap.getCommitted();
+        final long beside = Files.notExists(STATUS) ? -1 : nativeBytes() - heap.getCommitted();
         return heap.getUsed() + " " + beside + " "
             + ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount()
             + " " + ManagementFactory.getThreadMXBean().getThreadCount();
+    }
+
+    /**
+     * Returns the resident anonymous memory, which includes the whole heap since that is touched at the start. The C
+     * library first gives back what is free. Shared buffers count with their whole length, since a quiet stream touches
+     * its pages only over hours.
+     */
+    private static long nativeBytes() throws IOException, JMException {
+        ManagementFactory.getPlatformMBeanServer()
+            .invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "systemTrimNativeHeap", null, null);
+        final long anonymous = Files.readAllLines(STATUS).stream().filter(line -> line.startsWith("RssAnon:"))
+            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10).sum();
+        return anonymous + Files.readAllLines(Path.of("/proc/self/maps")).stream()
+            .filter(line -> line.contains(" /dev/shm/")).map(line -> line.split("[- ]", 3))
+            .mapToLong(range -> Long.parseUnsignedLong(range[1], 16) - Long.parseUnsignedLong(range[0], 16)).sum();
     }
 }

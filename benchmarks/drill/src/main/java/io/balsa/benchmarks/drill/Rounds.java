@@ -99,7 +99,7 @@ final class Rounds {
             round.recorder().returned(read, access.read(key));
         }
         final History<KeyValue.Request, String> history = round.recorder().history();
-        switch (LinearizabilityChecker.of(new KeyValue()).check(history)) {
+        switch (LinearizabilityChecker.of(new SeenValues(history)).check(history)) {
             case Verdict.Linearizable fine -> { }
             case Verdict.NotLinearizable bad -> journal.finding(
                 group + ": the history of " + bad.window().partition() + " is not linearizable\n" + bad);

@@ -55,7 +55,7 @@ final class FeedCopyTest {
     /** A command's index is its number in the stream. */
     private void follow(List<Integer> applied, List<Integer> fed) {
         final List<Feed.Entry<Ledger.Order>> entries =
-            fed.stream().<Feed.Entry<Ledger.Order>>map(index -> new Feed.Command<>(index, append(index))).toList();
+            fed.stream().<Feed.Entry<Ledger.Order>>map(index -> new Feed.Command<>(index, 1, append(index))).toList();
         final Feed<Ledger.Order> batch =
             new Feed.Batch<>(entries, Feed.Position.after(fed.stream().reduce(0, Math::max)));
         copy.compare(new LookOutcome.Seen<>(0, member.snapshot()), position -> batch);

@@ -84,6 +84,25 @@ final class PlantedBugsTest {
         assertJudged(Bug.LOST);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "LOST"})
+    void manyConcurrentAppendsWithoutAReadAreDecided(Bug bug) throws Exception {
+        final Rounds.Round round = rounds.current();
+        final StringBuilder value = new StringBuilder();
+        for (int burst = 0; burst < 30; burst++) {
+            final List<Integer> writes = new ArrayList<>();
+            final int end = value.length();
+            for (int client = 0; client < 6; client++) {
+                final String text = "c" + client + "." + burst + ";";
+                writes.add(round.recorder().invoked(client, KeyValue.append(round.key("text"), text)));
+                value.insert(end, bug == Bug.LOST && text.equals("c3.20;") ? "" : text);
+            }
+            writes.forEach(write -> round.recorder().returned(write, ""));
+        }
+        rounds.judgeAll(access(key -> value.toString(), key -> { }));
+        assertJudged(bug);
+    }
+
     private void assertJudged(Bug bug) {
         final List<String> findings = journal.findings();
         assertEquals(bug == Bug.NONE, findings.isEmpty(), findings::toString);
