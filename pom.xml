@@ -629,6 +629,7 @@
       <id>soak</id>
       <properties>
         <test.jvm/>
+        <test.seconds>86400</test.seconds>
         <test.fork.count>1</test.fork.count>
         <test.groups>soak</test.groups>
         <test.brief>false</test.brief>
@@ -694,7 +695,9 @@
       <!-- every lab scenario under 1,000 seeds, for hours: -Plabs verify -Dseeds=N -->
       <id>labs</id>
       <properties>
-        <test.jvm/>
+        <!-- the limits of single tests suit only their usual number of seeds -->
+        <test.jvm>-Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
+        <test.seconds>86400</test.seconds>
         <test.fork.count>1</test.fork.count>
         <test.groups>labs</test.groups>
         <test.brief>false</test.brief>
