@@ -248,7 +248,8 @@ public final class Wiring<R> {
             forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages, credentials,
                 outbox, sessions::isInUse);
             outbox.greetWith(Credentials.HAS_SESSIONS);
-            submissions = new Submissions(config, new LeaderRoute(core, links, credentials, outbox, forwarded),
+            submissions = new Submissions(config,
+                new LeaderRoute(core, links, credentials, outbox, forwarded, this::isCaughtUp),
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
                 callers.meters(), stages, leadership::get);
             streams = new Streams(config, submissions, leadership::get,

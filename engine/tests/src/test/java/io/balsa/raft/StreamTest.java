@@ -235,7 +235,10 @@ class StreamTest {
         slow.offLoop(3).hold();
         final CompletableFuture<SubmitOutcome<Long>> outcome =
             slow.agent(3).stream().submitAsync(new byte[1], Duration.ofMinutes(10));
+        final CompletableFuture<SubmitOutcome<Long>> plain =
+            slow.agent(3).submit(new byte[1], leader.config().electionTimeout().multipliedBy(10));
         slow.runsFor(20 * leader.config().electionTimeout().toMillis());
+        assertEquals(new Rejected<Long>(Reason.NO_LEADER), plain.getNow(null), "nobody need upgrade this group");
         assertTrue(slow.agent(3).leadership().hasLeader());
         assertEquals(1, slow.agent(3).leadership().level());
         slow.offLoop(3).release();

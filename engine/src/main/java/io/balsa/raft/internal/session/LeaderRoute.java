@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.session;
 
+import java.util.function.BooleanSupplier;
+
 import io.balsa.raft.Outcome;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.core.RaftCore;
@@ -17,17 +19,33 @@ public final class LeaderRoute {
     private final Credentials credentials;
     private final Outbox outbox;
     private final ForwardedEntries own;
+    private final BooleanSupplier isCaughtUp;
     private int leader = NONE;
     private long term;
     private long forwardedBytes;
     private volatile SubmitOutcome.Reason obstacle = SubmitOutcome.Reason.NO_LEADER;
+    private volatile boolean hasCaughtUp;
 
-    public LeaderRoute(RaftCore core, Links links, Credentials credentials, Outbox outbox, ForwardedEntries own) {
+    public LeaderRoute(RaftCore core, Links links, Credentials credentials, Outbox outbox, ForwardedEntries own,
+                       BooleanSupplier isCaughtUp) {
         this.core = core;
         this.links = links;
         this.credentials = credentials;
         this.outbox = outbox;
         this.own = own;
+        this.isCaughtUp = isCaughtUp;
+    }
+
+    /** Notes whether this member has once reached its leader's commit index. Called in every cycle. */
+    void look() {
+        if (!hasCaughtUp && isCaughtUp.getAsBoolean()) {
+            hasCaughtUp = true;
+        }
+    }
+
+    /** Why an entry waits for a level. A member that has never caught up may know too low a one. Any thread. */
+    SubmitOutcome.Reason lackOfLevel() {
+        return hasCaughtUp ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER;
     }
 
     /** Looks for the leader. Returns whether the route has changed, so that all that was sent may be lost. */
@@ -39,7 +57,7 @@ public final class LeaderRoute {
         if (isOut()) {
             obstacle = SubmitOutcome.Reason.NO_LEADER;
         } else if (core.leaderId() != NONE && !own.groupAllowsSessions()) {
-            obstacle = SubmitOutcome.Reason.NOT_UPGRADED;
+            obstacle = lackOfLevel();
         } else if (core.takesCommands() && own.diskIsFull()) {
             obstacle = SubmitOutcome.Reason.DISK_FULL;
         } else {

@@ -109,7 +109,7 @@ public final class Submissions {
     public SubmitOutcome.Reason obstacle(Submission<?> submission) {
         final Leadership known = leadership.get();
         if (known.level() < submission.level()) {
-            return known.hasLeader() ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER;
+            return known.hasLeader() ? route.lackOfLevel() : SubmitOutcome.Reason.NO_LEADER;
         }
         return route.obstacle();
     }
@@ -117,6 +117,7 @@ public final class Submissions {
     /** Takes new submissions and sends what is due. Returns how much was done. */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
+        route.look();
         while (!early.isEmpty() && early.peek().level() <= leadership.get().level()) {
             begin(early.remove());
         }
