@@ -71,6 +71,8 @@ public final class FakeCluster implements AutoCloseable {
     volatile boolean isNew;
     /** A member that the others do not hear. */
     volatile int absent = NOBODY;
+    /** A member that has lost its data, and does not vote yet. */
+    volatile int rebuilding = NOBODY;
     /** Runs before a member grants a read of its own state; null: only the leader grants reads. */
     volatile IntConsumer readsAnywhere;
     /** By member: the level that it knows to be committed, where it lags behind {@link #level}. */
@@ -298,7 +300,8 @@ public final class FakeCluster implements AutoCloseable {
             }
         }
         return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, 7, leader, applied, applied, applied,
-            applied, true, 0xBA15AL, Durability.FORCED, Optional.empty(), 1, Collections.unmodifiableList(peers), 0, 0,
+            applied, id != rebuilding, 0xBA15AL, Durability.FORCED, Optional.empty(), 1,
+            Collections.unmodifiableList(peers), 0, 0,
             RaftStatus.Snapshots.NONE, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(),
             Optional.empty(), new Membership.Entry(0, new Membership(level, List.of())), false);
     }

@@ -110,6 +110,14 @@ class LevelsTest extends AtLevel2 {
     }
 
     @Test
+    void aNodeThatIsBeingRebuiltAsksForNoUpgrade() throws IOException {
+        try (FakeNodes nodes = new FakeNodes(3, BRIEFLY); RespSocket client = nodes.client(1)) {
+            nodes.cluster.rebuilding = 1; // its empty log says level 1, whatever the group's is
+            assertBegins("-UNAVAILABLE", say(client, "SET k v EX 10"));
+        }
+    }
+
+    @Test
     void aGroupWithAnAbsentFounderNamesBothWaysOut() throws IOException {
         try (FakeNodes founders = new FakeNodes(3, BRIEFLY); RespSocket client = founders.client(1)) {
             founders.cluster.isNew = true;

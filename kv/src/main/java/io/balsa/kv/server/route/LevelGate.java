@@ -126,6 +126,9 @@ public final class LevelGate {
         if (status.members().membership().level() > Levels.FIRST) {
             return false; // a higher one is about to be committed
         }
+        if (!status.voter() || status.snapshots().receiving() > 0) {
+            return false; // this node lacks the group's log, and with it the level
+        }
         final boolean haveMet =
             replica.upgradesByItself() && status.peers().stream().allMatch(RaftStatus.Peer::connected);
         final long nowNs = System.nanoTime();
