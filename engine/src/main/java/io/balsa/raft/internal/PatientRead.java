@@ -71,7 +71,8 @@ public final class PatientRead {
                 + " committed entries" + wait;
         }
         if (status.members().membership().level() < Levels.MEMBERS && status.leaderId() != status.nodeId()) {
-            return "at level 1 only the leader answers; ask node " + status.leaderId() + ", or upgrade the group";
+            return !status.voter() ? "this member still lacks the group's log" + wait
+                : "at level 1 only the leader answers; ask node " + status.leaderId() + ", or upgrade the group";
         }
         return "node " + status.leaderId() + " leads, but this member lags, its state machine is busy, or no majority"
             + " answers; see status()";

@@ -102,12 +102,17 @@ final class CommandGate<C, R> {
         final CompletableFuture<Optional<Reason>> answer = new CompletableFuture<>();
         ask(answer, refusal);
         return answer.completeOnTimeout(Optional.of(Reason.NO_LEADER), TimeUnit.NANOSECONDS.convert(timeout),
-            TimeUnit.NANOSECONDS).thenApply(obstacle -> obstacle.map(this::refine));
+            TimeUnit.NANOSECONDS).thenCompose(this::refine);
     }
 
-    private Reason refine(Reason reason) {
-        return reason == Reason.NO_LEADER && node.leadership().hasLeader()
-            && node.leadership().level() < Levels.SESSIONS ? Reason.NOT_UPGRADED : reason;
+    private CompletableFuture<Optional<Reason>> refine(Optional<Reason> obstacle) {
+        if (!obstacle.equals(Optional.of(Reason.NO_LEADER)) || !node.leadership().hasLeader()
+            || node.leadership().level() >= Levels.SESSIONS) {
+            return CompletableFuture.completedFuture(obstacle);
+        }
+        // A member that is being rebuilt knows level 1, whatever the group's is. Its status waits for the loop.
+        return CompletableFuture.supplyAsync(
+            () -> node.status().voter() ? Optional.of(Reason.NOT_UPGRADED) : obstacle, this::onOwnThread);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on to the answer

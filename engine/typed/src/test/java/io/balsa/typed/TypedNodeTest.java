@@ -127,6 +127,26 @@ class TypedNodeTest {
     }
 
     @Test
+    void aVoterOfAGroupThatStaysAtLevelOneAsksForTheUpgrade() {
+        final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1,
+            "127.0.0.1:" + FreePorts.neighbours(2), 2, "127.0.0.1:" + FreePorts.neighbours(2));
+        final IntFunction<TypedNode<Bank.Open, Bank.Account>> start = id -> TypedNode
+            .start(BalsaNode.of(id, members, dir.resolve("n" + id)).bootstrap(true), new Bank());
+        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        try (TypedNode<Bank.Open, Bank.Account> first = start.apply(0);
+             TypedNode<Bank.Open, Bank.Account> second = start.apply(1)) { // the third founder stays away
+            for (TypedNode<Bank.Open, Bank.Account> node : List.of(first, second)) {
+                SubmitOutcome<Bank.Account> outcome;
+                do { // until there is a leader
+                    outcome = node.submit(new Bank.Open("ada", 500, "5e88"), Duration.ofMillis(30));
+                } while (outcome.equals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER))
+                    && System.nanoTime() - deadlineNs < 0);
+                assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED), outcome);
+            }
+        }
+    }
+
+    @Test
     void theFirstCommandsOfANewGroupWaitForItsLevelAndKeepEveryComponent() {
         final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1,
             "127.0.0.1:" + FreePorts.neighbours(2));

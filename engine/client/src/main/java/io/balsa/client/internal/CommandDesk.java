@@ -62,7 +62,8 @@ public final class CommandDesk<R extends @Nullable Object> {
     private CompletableFuture<Result> open() {
         if (member.leadership().level() < Levels.ORDERED_COMMANDS) { // a new group is about to rise
             return completedFuture(Result.elsewhere(member.leadership().hasLeader()
-                ? "a stream needs a group of level 5: run this version on all members, then `member upgrade`"
+                ? "a stream needs a group of level 5: run this version on all members, then `member upgrade`; a member"
+                    + " that still catches up says this too"
                 : "it knows no leader"));
         }
         return underWay.left() <= 0 ? completedFuture(Result.elsewhere(BUSY))

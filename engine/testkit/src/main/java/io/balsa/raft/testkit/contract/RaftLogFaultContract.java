@@ -112,7 +112,7 @@ public abstract class RaftLogFaultContract extends RaftLogContract {
         setDiskFull(true);
         final String command = "x".repeat(log().maxCommandLength());
         await(RaftLog.Room.DISK_FULL, command);
-        assertEquals(RaftLog.Room.DISK_FULL, log().roomFor(0), "by this answer a leader knows that it should step down");
+        assertEquals(RaftLog.Room.DISK_FULL, log().roomFor(0), "a leader steps down on this answer");
 
         setDiskFull(false);
         await(RaftLog.Room.YES, "short");
