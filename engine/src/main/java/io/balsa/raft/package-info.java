@@ -27,13 +27,10 @@
  * {@code SESSION_EXPIRED}; a command that is {@code Unknown} then was applied once or never, and only the state can
  * tell.
  * <ul>
- * <li>{@code submitAsync} waits while 1,024 commands or 16 MiB are under way, and answers {@code OVERLOADED} after its
- * timeout. That window is at most a sixteenth of the replies that the {@code SessionLimits} allow.
- * <li>Actions that are chained to the futures run in any order. To take the replies in order, join the futures in
- * order.
- * <li>{@code close} returns at once; the stream ends when each command has an outcome. {@code node.stop} waits for
- * that. A stream also ends when its member stops or is removed, so a caller that outlives its process uses a
- * {@code CommandId}.
+ * <li>{@code submitAsync} answers {@code OVERLOADED} if the window of commands under way stays full for its timeout.
+ * That window is at most a sixteenth of the replies that the {@code SessionLimits} allow.
+ * <li>To take the replies in order, join the futures in order.
+ * <li>{@code node.stop} waits for a closed stream to end. A stream also ends when its member stops or is removed.
  * <li>Keep one stream for many commands. Each has a session, costs a little in every cycle until it is closed, and may
  * hold its 16 MiB twice. Streams do not count for {@code maxPending} and {@code proposalBytes}.
  * <li>Streams need level 5. Below it a stream ends with {@code NOT_UPGRADED}, once a read has confirmed the level. At

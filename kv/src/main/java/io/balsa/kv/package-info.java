@@ -3,6 +3,9 @@
  * ({@link io.balsa.kv.KvClient}). docs/kv.md has the commands, errors and limits. This page has what the protocol adds
  * to RESP for authors of clients and tools.
  *
+ * <p>{@code KvClient} runs on its caller's thread and waits by parking; a platform thread writes its requests above
+ * 32 KiB.
+ *
  * <h2>Exactly once</h2>
  * A plain write runs under a session that the node keeps for the connection, and is retried under the same number until
  * its outcome is known or the request deadline (5 s by default) has passed. A client that wants to retry by itself,

@@ -91,8 +91,7 @@
  * <li>On macOS every force ends in {@code FileChannel.force}; see {@link io.balsa.mmap.Platform}.
  * <li>Both writers rely on calls and mappings sharing one page cache, as Linux has on local disks.
  * <li>Each run has its own queue directory, because the library repairs or appends to files that it finds.
- * <li>Old records are read by calls: a bad sector under a mapping would kill the process. Mappings are advised for
- * random access, since read-ahead creates large folios that each force writes whole.
+ * <li>Old records are read by calls: a bad sector under a mapping would kill the process.
  * <li>After a failed force the next start rewrites log and snapshot, because that disk may have lost earlier writes
  * that the page cache still holds. After {@code kill -9} it rewrites only the last batch.
  * <li>One durable record says what may be missing, so every crash point of a compaction is the same case. Punching out
@@ -130,7 +129,8 @@
  * prevents most of this by making its pages writable beforehand. On btrfs, ZFS, bcachefs, F2FS, NILFS2 and APFS, which
  * copy on write, and on overlays, a mapped page may always find no space.
  *
- * <p>Reading the segment in use to its end fills the page cache with large folios. Each force of the mapped writer then
- * writes a whole folio, such as 512 KiB, until the next segment.
+ * <p>Read-ahead fills the page cache with large folios, such as 512 KiB, which each force of the mapped writer writes
+ * whole. So mappings are advised for random access. Reading the segment in use to its end still has that effect, until
+ * the next segment.
  */
 package io.balsa.mmap;

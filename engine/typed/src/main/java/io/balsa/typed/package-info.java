@@ -70,8 +70,7 @@
  * entries.
  * <li>A program can change over from plain collections and open its snapshots, if keys and elements are comparable, not
  * null, and distinct in that order. A snapshot in which two compare as equal, such as the decimals 1.0 and 1.00, is
- * refused. A changed {@code Map} or {@code Set} iterates in natural order, not insertion order: if {@code apply}
- * iterates over it, old entries may replay with another result.
+ * refused. docs/embedding.md says how the order of iteration changes.
  * </ul>
  *
  * <h2>Values that cannot come back</h2>

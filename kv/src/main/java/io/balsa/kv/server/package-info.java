@@ -27,7 +27,6 @@
  * <tr><td>the store's long computations, such as password hashes <td>platform <td>they would keep a carrier
  * </table>
  *
- * <p>A node has one socket loop for every four processors, from one to four. {@code KvClient} runs on its caller's
- * thread and waits by parking; a platform thread writes its requests above 32 KiB.
+ * <p>A node has one socket loop for every four processors, from one to four.
  */
 package io.balsa.kv.server;

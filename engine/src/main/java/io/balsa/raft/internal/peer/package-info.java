@@ -41,14 +41,6 @@
  * and neither believes the other's verdict. They are not kept apart if an operator adds a member of one to the other:
  * it may follow that leader, and then stops at the first conflict with a committed entry.
  *
- * <h2>Where a node is not told</h2>
- * A node that is out can lack the proof:
- * <ul>
- * <li>A replaced node at another address hears it from a follower. In a group of two, that node only finds no leader.
- * <li>Several hosts that found the group again at other addresses are not told while both leaders have the same id.
- * <li>If a majority was wiped and bootstrapped again, a survivor may be unable to stop them. It does not follow them.
- * <li>A replaced directory may take its id back while its successor is down, if it last ran with a version that knows
- * only level 2, or crashed just as its own rebuild ended.
- * </ul>
+ * <p>docs/operations.md lists the cases in which a node that is out is not told.
  */
 package io.balsa.raft.internal.peer;

@@ -30,6 +30,9 @@
  * <p>One seed of four sends over a {@link io.balsa.raft.testkit.SimLink} with a rate, a queue and a long round trip.
  * {@link io.balsa.raft.testkit.LinkTrial} loads such links, and checks the time, the bytes sent and the term.
  *
+ * <p>The simulator takes a machine that lives in memory. With {@code Simulation.Feature.STATE_ON_DISK} it keeps that
+ * state on a simulated disk, which loses unforced checkpoints, fails and may be wiped alone.
+ *
  * <p>To check an invariant of your own, throw from {@code apply}: the report names the entry and the seed. The package
  * {@code linearizability} checks histories of a whole service, and {@code contract} checks adapters and state machines.
  */

@@ -38,8 +38,7 @@
  * <h2>Scripts</h2>
  * A script's entry names a key by its revision, or by a digest of its content if an entry under way has set it. The
  * forecast may be wrong through a lost or repeated entry, an expiry or a new leader. Every reply comes from an applied
- * entry, also that of a script that only reads. The digests have 64 bits and are not cryptographic: a client that may
- * write a key can build two values that pass for each other.
+ * entry, also that of a script that only reads.
  *
  * <h2>What a script costs</h2>
  * A script takes effect only if all that it has read still holds at its place in the log. Otherwise the leader runs it
