@@ -104,7 +104,7 @@ class FilesFuzzTest {
                 return recoversEntries(file);
             };
         }).refusal(LogCorruptException.class).refusal(RaftException.class, "the members of this group")
-            .allocates(4 << 20, 512);
+            .refusal(RaftException.class, "this group is at level").allocates(4 << 20, 512);
     }
 
     private boolean recoversEntries(Path file) throws IOException {
