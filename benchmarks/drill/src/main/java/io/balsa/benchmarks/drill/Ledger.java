@@ -17,8 +17,7 @@ final class Ledger implements TypedMachine<Ledger.Order, Long, Ledger.State> {
     private State older = state;
     private long reads;
 
-    sealed interface Order {
-    }
+    sealed interface Order {}
 
     /** Appends to a text. It is command number {@code sequence} of its stream, counted from 1. */
     record Append(String key, String text, int stream, long sequence) implements Order {

@@ -149,8 +149,9 @@ final class Load {
         }
 
         private List<String> insist(List<List<String>> commands) throws IOException, InterruptedException {
-            return store.awaitValue("an answer to " + commands, () -> connection.ask(commands)
-                instanceof StoreConnection.Done(List<String> reply) ? Optional.of(reply) : Optional.empty());
+            return store.awaitValue("an answer to " + commands,
+                () -> connection.ask(commands) instanceof StoreConnection.Done(List<String> reply) ? Optional.of(reply)
+                    : Optional.empty());
         }
     }
 

@@ -6,7 +6,6 @@ import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-
 import javax.management.JMException;
 import javax.management.ObjectName;
 

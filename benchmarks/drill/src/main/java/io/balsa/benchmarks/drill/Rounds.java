@@ -100,7 +100,7 @@ final class Rounds {
         }
         final History<KeyValue.Request, String> history = round.recorder().history();
         switch (LinearizabilityChecker.of(new SeenValues(history)).check(history)) {
-            case Verdict.Linearizable fine -> { }
+            case Verdict.Linearizable fine -> {}
             case Verdict.NotLinearizable bad -> journal.finding(
                 group + ": the history of " + bad.window().partition() + " is not linearizable\n" + bad);
             case Verdict.Unknown(String reason) -> journal.finding(group + ": the checker gave up at " + reason);

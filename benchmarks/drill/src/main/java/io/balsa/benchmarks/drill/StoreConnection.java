@@ -28,8 +28,7 @@ final class StoreConnection implements AutoCloseable {
     private Socket socket;
     private DataInputStream in;
 
-    sealed interface Answer {
-    }
+    sealed interface Answer {}
 
     /** Holds the strings and numbers of a reply in their order; nil is the empty string. */
     record Done(List<String> reply) implements Answer {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares feeds that are right and wrong with a member's state. */
 final class FeedCopyTest {
-    private final Journal journal = new Journal(() -> 0, line -> { });
+    private final Journal journal = new Journal(() -> 0, line -> {});
     private final FeedCopy copy = new FeedCopy(journal);
     private final Ledger member = new Ledger(Bug.NONE);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Shows that the drill's checks pass correct groups, and fail on a lost, a doubled and a stale operation. */
 final class PlantedBugsTest {
     private final AtomicLong nowNs = new AtomicLong();
-    private final Journal journal = new Journal(nowNs::get, line -> { });
+    private final Journal journal = new Journal(nowNs::get, line -> {});
     private final Rounds rounds = new Rounds("group", journal);
     private final Map<String, String> values = new HashMap<>();
 
@@ -66,7 +66,7 @@ final class PlantedBugsTest {
     void aWriteThatIsLostAfterItsRoundIsFound() throws Exception {
         final Rounds.Round round = rounds.current();
         round.recorder().returned(round.recorder().invoked(1, KeyValue.put(round.key("a"), "1;")), "");
-        final Rounds.Access forgetful = access(key -> "", key -> { });
+        final Rounds.Access forgetful = access(key -> "", key -> {});
         nowNs.set(2 * Rounds.ROUND_NS);
         rounds.judgeOld(forgetful);
         assertJudged(Bug.NONE);
@@ -80,7 +80,7 @@ final class PlantedBugsTest {
     void halfOfAnAtomicWriteIsFound(Workload workload) throws Exception {
         final Rounds.Round round = rounds.current();
         round.recorder().unknown(round.recorder().invoked(1, workload.write(round.key(workload.stem(0)), "1;")));
-        rounds.judgeAll(access(key -> workload.value(List.of("1;", "")), key -> { }));
+        rounds.judgeAll(access(key -> workload.value(List.of("1;", "")), key -> {}));
         assertJudged(Bug.LOST);
     }
 
@@ -99,7 +99,7 @@ final class PlantedBugsTest {
             }
             writes.forEach(write -> round.recorder().returned(write, ""));
         }
-        rounds.judgeAll(access(key -> value.toString(), key -> { }));
+        rounds.judgeAll(access(key -> value.toString(), key -> {}));
         assertJudged(bug);
     }
 

@@ -14,7 +14,7 @@ final class ReportTest {
     private static final long SECOND_NS = 1_000_000_000;
 
     private final AtomicLong nowNs = new AtomicLong();
-    private final Journal journal = new Journal(nowNs::get, line -> { });
+    private final Journal journal = new Journal(nowNs::get, line -> {});
     private final Latencies store = new Latencies("store", nowNs::get);
     private final Resources resources = new Resources();
 
