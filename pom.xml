@@ -629,7 +629,6 @@
       <id>soak</id>
       <properties>
         <test.jvm/>
-        <test.seconds>86400</test.seconds>
         <test.fork.count>1</test.fork.count>
         <test.groups>soak</test.groups>
         <test.brief>false</test.brief>
@@ -692,12 +691,10 @@
       <modules><module>kv/clients</module></modules>
     </profile>
     <profile>
-      <!-- every lab scenario under 1,000 seeds, for about a day: -Plabs verify -Dseeds=N -->
+      <!-- every lab scenario under 1,000 seeds, for hours: -Plabs verify -Dseeds=N -->
       <id>labs</id>
       <properties>
-        <!-- the limits of single tests suit only their usual number of seeds -->
-        <test.jvm>-Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
-        <test.seconds>0</test.seconds>
+        <test.jvm/>
         <test.fork.count>1</test.fork.count>
         <test.groups>labs</test.groups>
         <test.brief>false</test.brief>
