@@ -26,8 +26,6 @@ final class Tolerated {
             case "HSCAN", "SSCAN", "ZSCAN" -> !words.get(2).equals("0");
             // A third argument came with Redis 7.2.
             case "ZRANK", "ZREVRANK" -> words.size() > 3;
-            // Redis 7.0 overflows when it negates the least rank; Balsa refuses that rank, as later versions do.
-            case "LPOS" -> Collections.indexOfSubList(words, List.of("RANK", "" + Long.MIN_VALUE)) >= 0;
             // The clocks differ, and with ~ Redis trims only whole blocks.
             case "XADD", "XTRIM" -> words.contains("*") || (words.contains("~") && !words.contains("1000"));
             default -> false;
@@ -51,6 +49,10 @@ final class Tolerated {
         final String name = words.getFirst();
         if (redis.equals(balsa)) {
             return true;
+        }
+        // Redis 7.0 overflows when it negates the least rank; Balsa must refuse it, as later versions do.
+        if (name.equals("LPOS") && Collections.indexOfSubList(words, List.of("RANK", "" + Long.MIN_VALUE)) >= 0) {
+            return balsa.kind() == '-' && balsa.text().contains("must between " + -Long.MAX_VALUE + " and");
         }
         if (redis.kind() != balsa.kind()) {
             return false;
