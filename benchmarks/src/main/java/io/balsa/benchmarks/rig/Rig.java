@@ -50,6 +50,10 @@ public final class Rig {
 
     /** Says what it is about on standard error, and the result on standard output. */
     public static void main(String[] args) throws Exception {
+        if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
+            System.out.println(Plan.USAGE);
+            return;
+        }
         final Plan plan;
         try {
             plan = Plan.parse(List.of(args));

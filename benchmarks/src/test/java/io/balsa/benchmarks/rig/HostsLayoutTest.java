@@ -147,6 +147,13 @@ final class HostsLayoutTest {
             output(rig, 69));
     }
 
+    @Test
+    void helpListsTheOptionsAndMeasuresNothing(@TempDir Path dir) throws Exception {
+        final ProcessBuilder rig = rig(dir);
+        rig.command().add("--help");
+        assertEquals(Plan.USAGE + "\n", output(rig, 0));
+    }
+
     private static ProcessBuilder rig(Path dir) {
         final String classes = System.getProperty("java.class.path");
         final ProcessBuilder rig = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java") + "",
