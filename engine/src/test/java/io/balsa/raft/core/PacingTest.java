@@ -7,6 +7,7 @@ import static io.balsa.raft.core.Message.runs;
 import static io.balsa.raft.core.Server.HEARTBEAT_MS;
 import static io.balsa.raft.core.Server.RESEND_MS;
 import static io.balsa.raft.core.Server.server;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,6 +32,13 @@ class PacingTest {
         assertEquals(32, s1.sentEntriesTo(2));
         s1.forgets().waits(1);
         assertEquals(8, s1.sentEntriesTo(2));
+    }
+
+    @Test
+    @DisplayName("an idle leader rests until its next heartbeat, and no longer")
+    void anIdleLeaderRestsUntilItsNextHeartbeat() {
+        final Server s1 = leaderOfTwo().waits(HEARTBEAT_MS).hears(ack(2, 2), ack(3, 2));
+        assertEquals(MILLISECONDS.toNanos(HEARTBEAT_MS - 20), s1.waits(20).restNs());
     }
 
     @Test

@@ -225,7 +225,7 @@ class DoubtfulPeersTest {
         assertEquals(kept, status(3).lastIndex());
         assertEquals(Outcome.Rejected.NO_LEADER, status(3).leaderId());
         assertFalse(status(3).removed());
-        assertTrue(status(3).quorumTrouble().orElseThrow().contains("in another directory"));
+        assertTrue(status(3).quorumTrouble().orElse("").contains("in another directory"));
     }
 
     @Test

@@ -146,7 +146,7 @@ class MembersTest {
         final Membership.Entry before = members(group, 1);
         group.network.cut(3, 5);
         becomesAnUnnamedVoter(group);
-        group.runsFor(1_000);
+        group.runsFor(4_000); // the leader puts off any naming for six election timeouts
         assertEquals(before, members(group, 3), "it may have voted for node 5, in any term");
         group.network.heal();
         group.runsUntil(() -> members(group, 3).index() > before.index(), "its directory is named");

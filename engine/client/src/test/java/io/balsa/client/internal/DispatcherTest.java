@@ -67,6 +67,14 @@ class DispatcherTest {
     }
 
     @Test
+    void aQuestionThatIsShorterThanItsLengthSaysIsRefused() {
+        final byte[] whole = QueryMessages.query(new QueryMessages.Asked("echo", Reading.LEASE, new byte[] {'x', 'y'}));
+        final byte[] cut = request(PortOperation.QUERY, Arrays.copyOf(whole, whole.length - 1));
+        assertEquals(Result.Status.REFUSED, ask(ClientGrant.WITHOUT_KEYS, cut).status());
+        assertEquals(List.of(), member.readings);
+    }
+
+    @Test
     void requestsUnderWayHoldBoundedMemory() {
         member.readsHang = true;
         final byte[] request = request(PortOperation.QUERY,
