@@ -1,0 +1,383 @@
+package io.balsa.raft.core;
+
+import static io.balsa.raft.core.RaftState.NOBODY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Whom server 1 chooses among voters 2, 3 and 4, and what each step of the hand-over waits for (thesis §3.10). */
+class HandOverStepsTest {
+    private static final long TIMEOUT_NS = 300;
+    private static final long HEARTBEAT_NS = 50;
+    private static final int LEARNER = 5;
+
+    private final RaftState state = new RaftState(1, 2, 1, 2, true);
+    private final LogTerms log = new LogTerms();
+    private final Rows rows = new Rows(2, 3, 4, LEARNER);
+    private final Peers peers = new Peers(rows);
+    private final Electorate electorate = new Electorate();
+    private final Shell shell = new Shell();
+    private final Group group = new Group(state, rows, peers, electorate,
+        new Configurations(0, Seats.of(1, 2, 3, 4).with(LEARNER).leasing(1)), new VotePromise(0), shell, 1);
+    private final CatchUp catchUp = new CatchUp(log, rows, peers, TIMEOUT_NS);
+    private final Lease lease =
+        new Lease(state, log, rows, peers, electorate, group, new Rounds(rows, peers, electorate, TIMEOUT_NS), shell);
+    private final HandOver handOver = new HandOver(state, log, rows, peers, electorate, catchUp, lease, shell,
+        new Settings(1, new int[] {2, 3, 4}, TIMEOUT_NS, HEARTBEAT_NS, 15, 5000, false, false, true, true, false, false,
+            false));
+    private long nowNs = 1000;
+
+    /** The log has four entries, of which two are committed. Everybody was heard just now, and holds none. */
+    @BeforeEach
+    void lead() {
+        log.append(2, 4);
+        peers.resetForNewTerm(0, nowNs, 0);
+    }
+
+    private int row(int server) {
+        return rows.rowOf(server);
+    }
+
+    /** An answer of this server arrives, a nanosecond later. */
+    private void answers(int server, long matchIndex) {
+        peers.heardNs[row(server)] = ++nowNs;
+        peers.matchIndex[row(server)] = matchIndex;
+    }
+
+    /** This server has just ended a short round of catching up, and two more entries have been appended since. */
+    private void keptPace(int server) {
+        catchUp.follow(row(server), nowNs);
+        answers(server, log.lastIndex());
+        catchUp.follow(row(server), nowNs);
+        log.append(2, 2);
+    }
+
+    private void begin(int server) {
+        assertTrue(handOver.begin(server, nowNs));
+    }
+
+    /** Ends a cycle so much later. */
+    private HandOver after(long lengthNs) {
+        nowNs += lengthNs;
+        handOver.onTime(nowNs);
+        return handOver;
+    }
+
+    /** Returns whom a new hand-over to anybody begins with. */
+    private int best() {
+        handOver.reset();
+        begin(NOBODY);
+        return handOver.target();
+    }
+
+    /** Commands are refused for the sake of server 2, which holds four of six entries. */
+    private void drain(int named) {
+        keptPace(2);
+        begin(named);
+        answers(2, 4);
+        assertTrue(after(0).isDraining());
+    }
+
+    /** Server 2 is told to campaign, with all six entries. */
+    private void call() {
+        drain(2);
+        answers(2, 6);
+        state.commitTo(6);
+        assertCalls(1, 0);
+    }
+
+    private void assertCalls(int count, long afterNs) {
+        after(afterNs);
+        assertEquals(count, shell.called.size());
+    }
+
+    @Test
+    @DisplayName("a learner and a server that has lost its vote cannot be named")
+    void onlyAVoterCanBeNamed() {
+        peers.counts[row(2)] = false;
+        assertFalse(handOver.begin(2, nowNs));
+        assertFalse(handOver.begin(LEARNER, nowNs));
+        assertEquals(NOBODY, handOver.target());
+        begin(3);
+        assertEquals(3, handOver.target());
+    }
+
+    @Test
+    @DisplayName("the best successor is the voter with most of the log, of those that have a vote and room")
+    void theBestHasMostOfTheLog() {
+        answers(2, 1);
+        answers(3, 3);
+        answers(4, 2);
+        answers(LEARNER, 4);
+        assertEquals(3, best());
+        peers.full[row(3)] = true;
+        assertEquals(4, best());
+        peers.counts[row(4)] = false;
+        assertEquals(2, best());
+    }
+
+    @Test
+    @DisplayName("a server that was named stays the successor, although another one could serve sooner")
+    void aNamedSuccessorStays() {
+        answers(2, 4);
+        begin(3);
+        answers(2, 4);
+        assertEquals(3, after(0).target());
+    }
+
+    @Test
+    @DisplayName("a chosen successor that cannot serve gives way to one that can, and to no other")
+    void aChosenSuccessorGivesWay() {
+        answers(3, 1);
+        assertEquals(3, best());
+        peers.full[row(3)] = true;
+        answers(2, 1);
+        assertEquals(3, after(0).target(), "server 2 lacks a committed entry");
+        answers(2, 2);
+        assertEquals(2, after(0).target());
+    }
+
+    @Test
+    @DisplayName("a chosen successor is waited for while no voter has room")
+    void withoutAnotherTheSuccessorStays() {
+        answers(3, 1);
+        assertEquals(3, best());
+        for (int server = 2; server <= 4; server++) {
+            peers.full[row(server)] = true;
+        }
+        assertEquals(3, after(1).target());
+    }
+
+    @Test
+    @DisplayName("a chosen successor that can serve stays, although another one overtakes it")
+    void aSuccessorThatCanServeStays() {
+        answers(2, 2);
+        assertEquals(2, best());
+        answers(2, 2);
+        answers(3, 4);
+        assertEquals(2, after(0).target());
+    }
+
+    @Test
+    @DisplayName("the successor no longer changes once commands are refused")
+    void theSuccessorIsFixedWhileDraining() {
+        drain(NOBODY);
+        peers.full[row(2)] = true;
+        answers(3, 6);
+        assertEquals(2, after(0).target());
+    }
+
+    @Test
+    @DisplayName("commands go on until the successor has answered since the hand-over began")
+    void theSuccessorMustAnswer() {
+        keptPace(2);
+        begin(2);
+        assertFalse(after(0).isDraining());
+        answers(2, 4);
+        assertTrue(after(0).isDraining());
+    }
+
+    @Test
+    @DisplayName("commands go on until the successor has room, and holds what was committed at the beginning")
+    void theSuccessorMustBeAbleToServe() {
+        keptPace(2);
+        state.commitTo(5);
+        begin(2);
+        answers(2, 4);
+        assertFalse(after(0).isDraining());
+        answers(2, 5);
+        peers.full[row(2)] = true;
+        assertFalse(after(0).isDraining());
+        peers.full[row(2)] = false;
+        assertTrue(after(0).isDraining());
+    }
+
+    @Test
+    @DisplayName("commands go on until the successor keeps pace")
+    void theSuccessorMustKeepPace() {
+        begin(2);
+        after(0);
+        answers(2, 3);
+        assertFalse(after(0).isDraining());
+        answers(2, 4);
+        assertTrue(after(0).isDraining());
+    }
+
+    @Test
+    @DisplayName("the successor is not called before the whole log is committed")
+    void theCallWaitsForTheCommit() {
+        drain(2);
+        answers(2, 6);
+        state.commitTo(5);
+        assertCalls(0, 1);
+        state.commitTo(6);
+        after(1);
+        assertEquals(List.of(2), shell.called);
+    }
+
+    @Test
+    @DisplayName("the successor is not called before the leader has applied the whole log")
+    void theCallWaitsForTheStateMachine() {
+        drain(2);
+        answers(2, 6);
+        state.commitTo(6);
+        shell.appliedIndex = 5;
+        assertCalls(0, 1);
+        shell.appliedIndex = 6;
+        assertCalls(1, 1);
+    }
+
+    @Test
+    @DisplayName("the call is repeated after a heartbeat interval and a round trip")
+    void theCallIsRepeatedAfterARoundTrip() {
+        peers.roundTripNs[row(2)] = 20;
+        call();
+        assertCalls(1, HEARTBEAT_NS + 19);
+        assertCalls(2, 1);
+    }
+
+    @Test
+    @DisplayName("commands are refused for one election timeout while the successor lacks entries")
+    void drainingLastsOneTimeout() {
+        drain(2);
+        assertTrue(after(TIMEOUT_NS - 1).isDraining());
+        assertFalse(after(1).isDraining());
+        assertEquals(NOBODY, handOver.target());
+    }
+
+    @Test
+    @DisplayName("the hand-over ends at once when the successor loses its vote")
+    void aSuccessorWithoutAVoteEndsIt() {
+        drain(2);
+        peers.counts[row(2)] = false;
+        assertFalse(after(1).isDraining());
+        assertEquals(NOBODY, handOver.target());
+    }
+
+    @Test
+    @DisplayName("a request that is refused does not revive the hand-over of an earlier leadership")
+    void aRefusedRequestBeginsNothing() {
+        call();
+        handOver.reset();
+        assertFalse(handOver.begin(9, nowNs));
+        assertCalls(1, HEARTBEAT_NS);
+        assertEquals(NOBODY, handOver.target());
+    }
+
+    @Test
+    @DisplayName("after a call in vain, the one no-op that renews the lease waits until the log has room")
+    void theNoOpWaitsForRoom() {
+        call();
+        assertEquals(NOBODY, after(TIMEOUT_NS).target());
+        shell.hasRoom = false;
+        lease.recover();
+        assertEquals(List.of(), shell.noOps);
+        shell.hasRoom = true;
+        lease.recover();
+        lease.recover();
+        assertEquals(List.of(7L), shell.noOps);
+    }
+
+    /** Notes calls and no-ops. Unlike that of a {@link Server}, its state machine can lag and its log can be full. */
+    private static final class Shell implements Effects {
+        private final List<Integer> called = new ArrayList<>();
+        private final List<Long> noOps = new ArrayList<>();
+        private long appliedIndex = Long.MAX_VALUE;
+        private boolean hasRoom = true;
+
+        @Override
+        public void sendTimeoutNow(int to, long term, long lastLogIndex, long lastLogTerm) {
+            called.add(to);
+        }
+
+        @Override
+        public boolean hasApplied(long index) {
+            return index <= appliedIndex;
+        }
+
+        @Override
+        public boolean mayAppendNoOp() {
+            return hasRoom;
+        }
+
+        @Override
+        public void appendNoOp(long index, long term) {
+            noOps.add(index);
+        }
+
+        @Override
+        public void persistVote(long currentTerm, int votedFor) {
+        }
+
+        @Override
+        public void promote(long currentTerm, int votedFor) {
+        }
+
+        @Override
+        public void sendReadmission(int to, long term, long confirmedIndex) {
+        }
+
+        @Override
+        public void append(long index, EntryBatch entries, int from) {
+        }
+
+        @Override
+        public void truncateFrom(long index) {
+        }
+
+        @Override
+        public void resetLog(long index, long term) {
+        }
+
+        @Override
+        public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
+        }
+
+        @Override
+        public void sendVote(int to, long term, boolean granted, boolean preVote) {
+        }
+
+        @Override
+        public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
+            long leaderCommit, long matchIndex, long lastIndex) {
+            return NOT_NOW;
+        }
+
+        @Override
+        public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
+        }
+
+        @Override
+        public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm,
+            long leaderCommit) {
+        }
+
+        @Override
+        public void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex) {
+        }
+
+        @Override
+        public void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex,
+            TermRuns runs) {
+        }
+
+        @Override
+        public void commitTo(long index) {
+        }
+
+        @Override
+        public void readsConfirmed(long round) {
+        }
+
+        @Override
+        public void roleChanged(Role role, long term, int leaderId) {
+        }
+    }
+}
