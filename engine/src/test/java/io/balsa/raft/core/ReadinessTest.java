@@ -1,0 +1,148 @@
+package io.balsa.raft.core;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** When a follower could lead: its disk works, and it applies what is committed within a timeout. */
+class ReadinessTest {
+    private static final long START_NS = 10_000;
+    private static final long TIMEOUT_NS = 300;
+    private static final long STALL_NS = 5_000;
+
+    private final RaftState state = new RaftState(1, 1, RaftState.NOBODY, 0, true);
+    private final Electorate electorate = new Electorate();
+    private final OwnDisk disk =
+        new OwnDisk(new LogTerms(), new Peers(new Rows(2, 3)), electorate, STALL_NS, TIMEOUT_NS, START_NS);
+    private final Applying machine = new Applying();
+    private final Readiness readiness = new Readiness(state, disk, machine, TIMEOUT_NS);
+
+    @BeforeEach
+    void threeServersVote() {
+        electorate.become(Electorate.SELF | 0b11, 0);
+    }
+
+    @Test
+    @DisplayName("a follower is not ready from a timeout after a commit until it has applied that")
+    void aCommitMustBeAppliedWithinATimeout() {
+        state.commitTo(5);
+        assertTrue(readiness.isReady(START_NS));
+        machine.appliedIndex = 4;
+        assertTrue(readiness.isReady(START_NS + TIMEOUT_NS - 1));
+        assertFalse(readiness.isReady(START_NS + TIMEOUT_NS));
+        machine.appliedIndex = 5;
+        assertTrue(readiness.isReady(START_NS + TIMEOUT_NS + 1));
+    }
+
+    @Test
+    @DisplayName("a follower that is always behind, but never by a timeout, is ready")
+    void aFollowerThatKeepsPaceIsReady() {
+        for (long index = 1; index <= 5; index++) {
+            machine.appliedIndex = index - 1;
+            state.commitTo(index);
+            assertTrue(readiness.isReady(START_NS + index * TIMEOUT_NS));
+            assertTrue(readiness.isReady(START_NS + (index + 1) * TIMEOUT_NS - 1));
+        }
+    }
+
+    @Test
+    @DisplayName("a follower is not ready while its disk is full")
+    void aFullFollowerIsNotReady() {
+        disk.fill(true, START_NS);
+        assertFalse(readiness.isReady(START_NS));
+        disk.fill(false, START_NS + 1);
+        assertTrue(readiness.isReady(START_NS + 1));
+    }
+
+    @Test
+    @DisplayName("a follower is not ready once its disk is stuck")
+    void aStuckFollowerIsNotReady() {
+        disk.fallBehind(true);
+        disk.look(START_NS + STALL_NS - 1);
+        assertTrue(readiness.isReady(START_NS + STALL_NS - 1));
+        assertFalse(readiness.isReady(START_NS + STALL_NS));
+    }
+
+    /** A state machine that has applied as much as the test says; nothing else has an effect. */
+    private static final class Applying implements Effects {
+        private long appliedIndex;
+
+        @Override
+        public boolean hasApplied(long index) {
+            return index <= appliedIndex;
+        }
+
+        @Override
+        public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
+            long leaderCommit, long matchIndex, long lastIndex) {
+            return NOT_CONNECTED;
+        }
+
+        @Override
+        public void persistVote(long currentTerm, int votedFor) {
+        }
+
+        @Override
+        public void promote(long currentTerm, int votedFor) {
+        }
+
+        @Override
+        public void sendReadmission(int to, long term, long confirmedIndex) {
+        }
+
+        @Override
+        public void append(long index, EntryBatch entries, int from) {
+        }
+
+        @Override
+        public void appendNoOp(long index, long term) {
+        }
+
+        @Override
+        public void truncateFrom(long index) {
+        }
+
+        @Override
+        public void resetLog(long index, long term) {
+        }
+
+        @Override
+        public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
+        }
+
+        @Override
+        public void sendVote(int to, long term, boolean granted, boolean preVote) {
+        }
+
+        @Override
+        public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
+        }
+
+        @Override
+        public void sendHeartbeat(int to, long term, long round, long prevIndex, long prevTerm, long commit) {
+        }
+
+        @Override
+        public void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex) {
+        }
+
+        @Override
+        public void sendAppendRejection(int to, long term, long round, long prevIndex, long lastIndex, TermRuns runs) {
+        }
+
+        @Override
+        public void commitTo(long index) {
+        }
+
+        @Override
+        public void readsConfirmed(long round) {
+        }
+
+        @Override
+        public void roleChanged(Role role, long term, int leaderId) {
+        }
+    }
+}
