@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * Whether a follower keeps pace with the leader. It catches up in rounds, each of which lasts until it holds what the
- * log held when the round began. It is close if the last one was shorter than an election timeout, and ended less than
+ * log held when the round began. It is close if the last one was shorter than an election timeout, and ended at most
  * one ago (thesis §4.2.1): whatever depends on it then waits no longer than that.
  */
 final class CatchUp implements Rows.Table {

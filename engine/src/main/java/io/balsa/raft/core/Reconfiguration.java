@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /**
  * How a leader changes who decides (thesis §4), always by way of a joint phase, in which the old voters and the new
- * ones must agree, and one entry after the other. What is still to do stands in the newest configuration, so whoever
- * leads next goes on with it.
+ * ones must agree, and one entry after the other. What is still to do stands in the newest configuration, so the next
+ * leader goes on with it.
  *
  * <pre>
  *  learning   newcomers are sent the log and do not count             until they are close
@@ -70,7 +70,7 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
-    /** This server has just been elected, and has heard nothing of anybody. */
+    /** This server has just been elected, and has heard from no peer. */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
         rollCall.reset();
@@ -78,7 +78,7 @@ final class Reconfiguration implements Rows.Table {
         Arrays.fill(toldAfterRound, Long.MAX_VALUE);
     }
 
-    /** Whether the next step waits for the disk: when that has room again, it tells nobody. */
+    /** Whether the next step waits for the disk: when that has room again, it does not wake the leader. */
     boolean waitsForRoom() {
         return hadNoRoom && !group.isSettled();
     }
@@ -134,6 +134,7 @@ final class Reconfiguration implements Rows.Table {
         log.append(state.currentTerm, 1);
         effects.appendConfiguration(log.lastIndex(), state.currentTerm, next);
         group.append(log.lastIndex(), next);
+        Arrays.fill(toldAfterRound, Long.MAX_VALUE); // a server is out only once its newest configuration is committed
         return log.lastIndex();
     }
 

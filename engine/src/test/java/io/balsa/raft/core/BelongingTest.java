@@ -23,7 +23,7 @@ class BelongingTest {
 
     private final Map<Seats.Place, Seats> said = new HashMap<>();
 
-    /** Servers 1, 2 and 3 vote, and this directory is that of server 3. */
+    /** Servers 1, 2 and 3 vote; {@code storeOfThird} is the directory of server 3. */
     record Naming(long storeOfThird) implements Configuration {
         @Override
         public int[] voters() {

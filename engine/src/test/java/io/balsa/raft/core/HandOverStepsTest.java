@@ -34,7 +34,7 @@ class HandOverStepsTest {
             false));
     private long nowNs = 1000;
 
-    /** The log has four entries, of which two are committed. Everybody was heard just now, and holds none. */
+    /** The log has four entries, of which two are committed. Each peer was heard just now, and holds none. */
     @BeforeEach
     void lead() {
         log.append(2, 4);
@@ -70,7 +70,7 @@ class HandOverStepsTest {
         return handOver;
     }
 
-    /** Returns whom a new hand-over to anybody begins with. */
+    /** Returns the successor that a new hand-over chooses when the caller names none. */
     private int best() {
         handOver.reset();
         begin(NOBODY);

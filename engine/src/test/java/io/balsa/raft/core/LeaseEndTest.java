@@ -17,7 +17,7 @@ class LeaseEndTest {
     private static final long LEASE_MS = 200;
     private static final long NINE_TENTHS_NS = 180_000_000;
 
-    /** Server 1 leads term 2. Entry 1 gives the group its lease, and nobody has acknowledged the no-op, entry 2. */
+    /** Server 1 leads term 2. Entry 1 gives the group its lease, and no peer has acknowledged the no-op, entry 2. */
     private static Server elected(int voters, long leaseMs) {
         final Seats seats = Seats.of(IntStream.rangeClosed(1, voters).toArray()).leasing(leaseMs);
         final Map<Seats.Place, Seats> said = new HashMap<>(Map.of(new Seats.Place(1, 1), seats));

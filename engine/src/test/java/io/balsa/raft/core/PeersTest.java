@@ -28,7 +28,7 @@ class PeersTest {
 
     @Test
     @DisplayName("a new term inherits no full disk, no probe, no recent progress and no waiting caller")
-    void aNewTermInheritsNothing() {
+    void aNewTermResetsTheReplicationState() {
         peers.full[ROW] = true;
         peers.probeIsOut[ROW] = true;
         peers.sentNs[ROW] = NOW_NS;

@@ -102,7 +102,7 @@ class PrioritiesTest {
         return due;
     }
 
-    /** Asserts how long after the next cycle somebody is due; {@link #NEVER} for not within ten minutes. */
+    /** Asserts how long after the next cycle a voter is due; {@link #NEVER} for not within ten minutes. */
     private void assertDueAfter(long seconds) {
         final long firstNs = nowNs + CYCLE_NS;
         long waitedNs = NEVER * SECOND_NS;

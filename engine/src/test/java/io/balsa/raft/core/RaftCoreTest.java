@@ -161,7 +161,7 @@ class RaftCoreTest {
     }
 
     @Test
-    @DisplayName("the founders are the servers of the settings, sorted by id as in any configuration")
+    @DisplayName("the founders are sorted by id, so a change that lists the same voters in that order is taken")
     void theFoundersAreSorted() {
         final RaftCore core = new RaftCore(settings(2, 3, 1), 0, RaftState.NOBODY, new LogTerms(), 0, server(2),
             () -> 0, 0);

@@ -216,6 +216,25 @@ class ReconfigurationStepsTest {
     }
 
     @Test
+    @DisplayName("a server that is added again during its farewell is told of its next removal too")
+    void aFarewellEndsWhenTheServerIsAddedAgain() {
+        final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
+        assertEquals(3, leader.change(THREE.with(4)));
+        assertEquals(4, leader.beats(2, 2, 4).change(THREE));
+        assertTrue(leader.waits(0).beats(1, 2, 4).replicatesTo(4));
+        assertFalse(leader.beats(1, 2, 4).replicatesTo(4));
+    }
+
+    @Test
+    @DisplayName("a farewell lasts until a configuration that was appended meanwhile is committed too")
+    void aFarewellWaitsForTheNewestConfiguration() {
+        final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
+        assertEquals(3, leader.change(THREE.with(5)));
+        assertTrue(leader.beats(1, 4).replicatesTo(4));
+        assertFalse(leader.beats(2, 2, 4).replicatesTo(4));
+    }
+
+    @Test
     @DisplayName("another directory under a removed server's id is sent nothing; under a member's id it is")
     void aFarewellIsNotForAnotherDirectory() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();

@@ -41,7 +41,7 @@ class RollCallTest {
     }
 
     @Test
-    @DisplayName("a roll call is open for an election timeout and the longest round trip; the next one has as long")
+    @DisplayName("a roll call is open for an election timeout and the longest round trip; then a new one begins")
     void aRollCallWaitsForATimeoutAndARoundTrip() {
         peers.roundTripNs[1] = ROUND_TRIP_NS;
         final long deadlineNs = START_NS + TIMEOUT_NS + ROUND_TRIP_NS;
