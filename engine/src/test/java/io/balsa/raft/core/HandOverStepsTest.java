@@ -346,7 +346,7 @@ class HandOverStepsTest {
 
         @Override
         public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
-            long leaderCommit, long matchIndex, long lastIndex) {
+                                      long leaderCommit, long matchIndex, long lastIndex) {
             return NOT_NOW;
         }
 
@@ -356,7 +356,7 @@ class HandOverStepsTest {
 
         @Override
         public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm,
-            long leaderCommit) {
+                                  long leaderCommit) {
         }
 
         @Override
@@ -365,7 +365,7 @@ class HandOverStepsTest {
 
         @Override
         public void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex,
-            TermRuns runs) {
+                                        TermRuns runs) {
         }
 
         @Override

@@ -77,7 +77,7 @@ class ReadinessTest {
 
         @Override
         public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
-            long leaderCommit, long matchIndex, long lastIndex) {
+                                      long leaderCommit, long matchIndex, long lastIndex) {
             return NOT_CONNECTED;
         }
 
