@@ -21,6 +21,8 @@ final class StoreConnection implements AutoCloseable {
     private static final String END = "\r\n";
     private static final Set<String> NOT_EXECUTED =
         Set.of("-UNAVAILABLE", "-OVERLOADED", "-DISKFULL", "-OOM", "-REVISION");
+    /** The leader answers so when a pause or a busy machine has used up the 3 s that a script's commands may take. */
+    private static final String TOO_SLOW = "-ERR the script or transaction has run for too long; nothing was changed";
 
     private final Supplier<String> address;
     private final boolean readsHere;
@@ -72,11 +74,10 @@ final class StoreConnection implements AutoCloseable {
                 return new Done(reply);
             }
             close(); // the node may have been replaced
-            final String code = error.get().split(" ", 2)[0];
-            if (reply.size() == 1 && NOT_EXECUTED.contains(code)) {
+            if (isRefusal(reply)) {
                 return new Refused();
             }
-            if (!code.equals("-UNKNOWN")) {
+            if (!code(error.get()).equals("-UNKNOWN")) {
                 journal.finding("store: " + commands + " was answered " + reply);
             }
             return new Unknown();
@@ -84,6 +85,15 @@ final class StoreConnection implements AutoCloseable {
             close();
             return isSent ? new Unknown() : new Refused();
         }
+    }
+
+    /** Returns whether the store says, by a documented error, that the request had no effect. */
+    static boolean isRefusal(List<String> reply) {
+        return reply.size() == 1 && (NOT_EXECUTED.contains(code(reply.getFirst())) || reply.contains(TOO_SLOW));
+    }
+
+    private static String code(String error) {
+        return error.split(" ", 2)[0];
     }
 
     private List<String> exchange(List<List<String>> commands) throws IOException {
