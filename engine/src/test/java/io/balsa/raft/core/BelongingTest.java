@@ -24,25 +24,10 @@ class BelongingTest {
     private final Map<Seats.Place, Seats> said = new HashMap<>();
 
     /** Servers 1, 2 and 3 vote; {@code storeOfThird} is the directory of server 3. */
-    record Naming(long storeOfThird) implements Configuration {
+    record Naming(long storeOfThird) implements Seated {
         @Override
-        public int[] voters() {
-            return new int[] {1, 2, 3};
-        }
-
-        @Override
-        public int[] outgoing() {
-            return new int[0];
-        }
-
-        @Override
-        public int[] next() {
-            return new int[0];
-        }
-
-        @Override
-        public int[] learners() {
-            return new int[0];
+        public Seats seats() {
+            return Seats.of(1, 2, 3);
         }
 
         @Override

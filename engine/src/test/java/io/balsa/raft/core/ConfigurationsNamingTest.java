@@ -94,27 +94,7 @@ class ConfigurationsNamingTest {
     }
 
     /** These seats, with the directories of only some servers known. */
-    private record WithStores(Seats seats, Map<Integer, Long> stores) implements Configuration {
-        @Override
-        public int[] voters() {
-            return seats.voters();
-        }
-
-        @Override
-        public int[] outgoing() {
-            return seats.outgoing();
-        }
-
-        @Override
-        public int[] next() {
-            return seats.next();
-        }
-
-        @Override
-        public int[] learners() {
-            return seats.learners();
-        }
-
+    private record WithStores(Seats seats, Map<Integer, Long> stores) implements Seated {
         @Override
         public boolean knowsStoreOf(int server) {
             return stores.containsKey(server);

@@ -28,27 +28,7 @@ class GroupTest {
     private Rows rows;
 
     /** Seats with priorities, and with any directory for server 1. */
-    private record Detailed(Seats seats, long storeOfSelf, Map<Integer, Integer> priorities) implements Configuration {
-        @Override
-        public int[] voters() {
-            return seats.voters();
-        }
-
-        @Override
-        public int[] outgoing() {
-            return seats.outgoing();
-        }
-
-        @Override
-        public int[] next() {
-            return seats.next();
-        }
-
-        @Override
-        public int[] learners() {
-            return seats.learners();
-        }
-
+    private record Detailed(Seats seats, long storeOfSelf, Map<Integer, Integer> priorities) implements Seated {
         @Override
         public boolean knowsStoreOf(int server) {
             return true;

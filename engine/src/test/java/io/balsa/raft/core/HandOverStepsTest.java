@@ -286,7 +286,7 @@ class HandOverStepsTest {
     }
 
     /** Notes calls and no-ops. Unlike that of a {@link Server}, its state machine can lag and its log can be full. */
-    private static final class Shell implements Effects {
+    private static final class Shell extends IgnoredEffects {
         private final List<Integer> called = new ArrayList<>();
         private final List<Long> noOps = new ArrayList<>();
         private long appliedIndex = Long.MAX_VALUE;
@@ -313,71 +313,9 @@ class HandOverStepsTest {
         }
 
         @Override
-        public void persistVote(long currentTerm, int votedFor) {
-        }
-
-        @Override
-        public void promote(long currentTerm, int votedFor) {
-        }
-
-        @Override
-        public void sendReadmission(int to, long term, long confirmedIndex) {
-        }
-
-        @Override
-        public void append(long index, EntryBatch entries, int from) {
-        }
-
-        @Override
-        public void truncateFrom(long index) {
-        }
-
-        @Override
-        public void resetLog(long index, long term) {
-        }
-
-        @Override
-        public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
-        }
-
-        @Override
-        public void sendVote(int to, long term, boolean granted, boolean preVote) {
-        }
-
-        @Override
         public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
                                       long leaderCommit, long matchIndex, long lastIndex) {
             return NOT_NOW;
-        }
-
-        @Override
-        public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
-        }
-
-        @Override
-        public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm,
-                                  long leaderCommit) {
-        }
-
-        @Override
-        public void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex) {
-        }
-
-        @Override
-        public void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex,
-                                        TermRuns runs) {
-        }
-
-        @Override
-        public void commitTo(long index) {
-        }
-
-        @Override
-        public void readsConfirmed(long round) {
-        }
-
-        @Override
-        public void roleChanged(Role role, long term, int leaderId) {
         }
     }
 }

@@ -246,7 +246,7 @@ class LeaderReplicationProgressTest {
     }
 
     /** Gives the answers that it was told to, then takes all that it is offered and holds it. */
-    private static final class Transport implements Effects {
+    private static final class Transport extends IgnoredEffects {
         private final Queue<Long> answers = new ArrayDeque<>();
         private boolean delivering;
 
@@ -263,72 +263,6 @@ class LeaderReplicationProgressTest {
         @Override
         public boolean isDelivering(int to) {
             return delivering;
-        }
-
-        @Override
-        public void persistVote(long currentTerm, int votedFor) {
-        }
-
-        @Override
-        public void promote(long currentTerm, int votedFor) {
-        }
-
-        @Override
-        public void sendReadmission(int to, long term, long confirmedIndex) {
-        }
-
-        @Override
-        public void append(long index, EntryBatch entries, int from) {
-        }
-
-        @Override
-        public void appendNoOp(long index, long term) {
-        }
-
-        @Override
-        public void truncateFrom(long index) {
-        }
-
-        @Override
-        public void resetLog(long index, long term) {
-        }
-
-        @Override
-        public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
-        }
-
-        @Override
-        public void sendVote(int to, long term, boolean granted, boolean preVote) {
-        }
-
-        @Override
-        public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
-        }
-
-        @Override
-        public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm,
-                                  long leaderCommit) {
-        }
-
-        @Override
-        public void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex) {
-        }
-
-        @Override
-        public void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex,
-                                        TermRuns runs) {
-        }
-
-        @Override
-        public void commitTo(long index) {
-        }
-
-        @Override
-        public void readsConfirmed(long round) {
-        }
-
-        @Override
-        public void roleChanged(Role role, long term, int leaderId) {
         }
     }
 }

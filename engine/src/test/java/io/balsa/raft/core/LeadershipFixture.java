@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The {@link Leadership} of server 1, with CheckQuorum, a log that may be full, and any kind of configuration. */
-final class LeadershipFixture implements Effects {
+final class LeadershipFixture extends IgnoredEffects {
     static final long MS = 1_000_000;
     static final long TIMEOUT_NS = Server.TIMEOUT_MS * MS;
     static final long HEARTBEAT_NS = Server.HEARTBEAT_MS * MS;
@@ -28,27 +28,7 @@ final class LeadershipFixture implements Effects {
     private long newestRound;
 
     /** Seats with a voter of higher priority and a server whose directory is not known; 0 for none. */
-    record Marked(Seats seats, int favourite, int unknown) implements Configuration {
-        @Override
-        public int[] voters() {
-            return seats.voters();
-        }
-
-        @Override
-        public int[] outgoing() {
-            return seats.outgoing();
-        }
-
-        @Override
-        public int[] next() {
-            return seats.next();
-        }
-
-        @Override
-        public int[] learners() {
-            return seats.learners();
-        }
-
+    record Marked(Seats seats, int favourite, int unknown) implements Seated {
         @Override
         public boolean knowsStoreOf(int server) {
             return server != unknown;
@@ -161,71 +141,10 @@ final class LeadershipFixture implements Effects {
     // ---- effects that no test looks at ------------------------------------------------------------------------------
 
     @Override
-    public void appendNoOp(long index, long term) {
-    }
-
-    @Override
     public void appendConfiguration(long index, long term, Configuration configuration) {
     }
 
     @Override
     public void sendTimeoutNow(int to, long term, long lastLogIndex, long lastLogTerm) {
-    }
-
-    @Override
-    public void sendReadmission(int to, long term, long confirmedIndex) {
-    }
-
-    @Override
-    public void commitTo(long index) {
-    }
-
-    @Override
-    public void readsConfirmed(long round) {
-    }
-
-    @Override
-    public void persistVote(long currentTerm, int votedFor) {
-    }
-
-    @Override
-    public void promote(long currentTerm, int votedFor) {
-    }
-
-    @Override
-    public void append(long index, EntryBatch entries, int from) {
-    }
-
-    @Override
-    public void truncateFrom(long index) {
-    }
-
-    @Override
-    public void resetLog(long index, long term) {
-    }
-
-    @Override
-    public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
-    }
-
-    @Override
-    public void sendVote(int to, long term, boolean granted, boolean preVote) {
-    }
-
-    @Override
-    public void sendSnapshot(int to, long term, long nextIndex, long atNs) {
-    }
-
-    @Override
-    public void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex) {
-    }
-
-    @Override
-    public void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex,
-                                    TermRuns runs) {
-    }
-
-    @Override
-    public void roleChanged(Role role, long term, int leaderId) {
     }
 }

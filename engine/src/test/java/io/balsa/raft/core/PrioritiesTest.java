@@ -29,30 +29,15 @@ class PrioritiesTest {
     private boolean othersAnswer = true;
 
     /** Voters 1, 2 and 3 with these priorities. */
-    private record Ranks(List<Integer> ranks) implements Configuration {
+    private record Ranks(List<Integer> ranks) implements Seated {
         @Override
         public int priorityOf(int server) {
             return ranks.get(server - 1);
         }
 
         @Override
-        public int[] voters() {
-            return new int[] {1, 2, 3};
-        }
-
-        @Override
-        public int[] outgoing() {
-            return new int[0];
-        }
-
-        @Override
-        public int[] next() {
-            return new int[0];
-        }
-
-        @Override
-        public int[] learners() {
-            return new int[0];
+        public Seats seats() {
+            return Seats.of(1, 2, 3);
         }
 
         @Override

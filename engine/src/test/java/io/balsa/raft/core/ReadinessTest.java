@@ -67,7 +67,7 @@ class ReadinessTest {
     }
 
     /** A state machine that has applied as much as the test says; nothing else has an effect. */
-    private static final class Applying implements Effects {
+    private static final class Applying extends IgnoredEffects {
         private long appliedIndex;
 
         @Override
@@ -79,70 +79,6 @@ class ReadinessTest {
         public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
                                       long leaderCommit, long matchIndex, long lastIndex) {
             return NOT_CONNECTED;
-        }
-
-        @Override
-        public void persistVote(long currentTerm, int votedFor) {
-        }
-
-        @Override
-        public void promote(long currentTerm, int votedFor) {
-        }
-
-        @Override
-        public void sendReadmission(int to, long term, long confirmedIndex) {
-        }
-
-        @Override
-        public void append(long index, EntryBatch entries, int from) {
-        }
-
-        @Override
-        public void appendNoOp(long index, long term) {
-        }
-
-        @Override
-        public void truncateFrom(long index) {
-        }
-
-        @Override
-        public void resetLog(long index, long term) {
-        }
-
-        @Override
-        public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote) {
-        }
-
-        @Override
-        public void sendVote(int to, long term, boolean granted, boolean preVote) {
-        }
-
-        @Override
-        public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
-        }
-
-        @Override
-        public void sendHeartbeat(int to, long term, long round, long prevIndex, long prevTerm, long commit) {
-        }
-
-        @Override
-        public void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex) {
-        }
-
-        @Override
-        public void sendAppendRejection(int to, long term, long round, long prevIndex, long lastIndex, TermRuns runs) {
-        }
-
-        @Override
-        public void commitTo(long index) {
-        }
-
-        @Override
-        public void readsConfirmed(long round) {
-        }
-
-        @Override
-        public void roleChanged(Role role, long term, int leaderId) {
         }
     }
 }

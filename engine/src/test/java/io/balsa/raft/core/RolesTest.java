@@ -19,7 +19,7 @@ class RolesTest {
     private long nowNs;
 
     /** Servers 1, 2 and 3 vote for ever, and only this one has a priority. */
-    record Favouring(int favourite) implements Configuration {
+    record Favouring(int favourite) implements Seated {
         /** The core of server 1 in this group, at time 0. */
         RaftCore core() {
             final Settings settings = new Settings(1, new int[] {2, 3}, TIMEOUT, TIMEOUT / 6, TIMEOUT / 20,
@@ -34,23 +34,8 @@ class RolesTest {
         }
 
         @Override
-        public int[] voters() {
-            return new int[] {1, 2, 3};
-        }
-
-        @Override
-        public int[] outgoing() {
-            return new int[0];
-        }
-
-        @Override
-        public int[] next() {
-            return new int[0];
-        }
-
-        @Override
-        public int[] learners() {
-            return new int[0];
+        public Seats seats() {
+            return Seats.of(1, 2, 3);
         }
 
         @Override
