@@ -137,8 +137,12 @@ public final class RaftCore {
         if (state.is(Role.LEADER)) {
             return leadership.dueNs(nowNs);
         }
+        return Math.min(campaignsNs(nowNs), forgetsLeaderNs());
+    }
+
+    private long campaignsNs(long nowNs) {
         return mayLead() ? Math.max(election.deadlineNs() + ownDisk.handicapNs(nowNs), promise.endNs())
-            : forgetsLeaderNs();
+            : Long.MAX_VALUE;
     }
 
     private long forgetsLeaderNs() {

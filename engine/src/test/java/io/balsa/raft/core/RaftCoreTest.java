@@ -87,6 +87,13 @@ class RaftCoreTest {
     }
 
     @Test
+    @DisplayName("a directory that awaits its naming wakes to forget a silent leader, however late its timeout is")
+    void whoAwaitsItsNamingWakesToForgetASilentLeader() {
+        final Server unnamed = following(server(2).onAnotherDirectory());
+        assertEquals(TIMEOUT / 2, unnamed.waits(TIMEOUT_MS + TIMEOUT_MS / 2).restNs());
+    }
+
+    @Test
     @DisplayName("a server that can campaign names its leader until it does, however late that is")
     void whoCanCampaignNamesItsLeaderUntilThen() {
         final Server follower = following(server(2)).diskIsFull(true).waits(5 * TIMEOUT_MS - 1);
