@@ -13,9 +13,9 @@ import io.balsa.typed.TypedNode;
 /** Runs one member of the exchange. Every member serves clients. */
 final class Exchange {
     static final Codec<OrderBook.Command> COMMANDS = RecordCodec.of(OrderBook.Command.class).exact();
-    static final Codec<OrderBook.Receipt> RECEIPTS = RecordCodec.of(OrderBook.Receipt.class);
+    static final Codec<OrderBook.Receipt> RECEIPTS = RecordCodec.of(OrderBook.Receipt.class).exact();
     static final Query<String, OrderBook.State> BOOK =
-        new Query<>("book", Codec.STRING, RecordCodec.of(OrderBook.State.class));
+        new Query<>("book", Codec.STRING, RecordCodec.of(OrderBook.State.class).exact());
 
     /** Arguments: the id (0 to 2), its directory, the first of nine ports, and {@code new} at the group's founding. */
     public static void main(String[] args) {
