@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.NodeBuffers;
 
 /** Runs the three members of the exchange as processes, on free ports. Each writes a log beside its directory. */
 final class Members implements AutoCloseable {
-    final int firstPort = FreePorts.neighbours(9);
+    private static final int PORTS = 9;
+
+    final int firstPort = FreePorts.neighbours(PORTS);
     private final Process[] processes = new Process[3];
     private final Thread atExit = new Thread(this::killAll);
     private final Path dir;
@@ -51,6 +54,7 @@ final class Members implements AutoCloseable {
         for (int id = 0; id < processes.length; id++) {
             kill(id);
         }
+        NodeBuffers.remove(firstPort, PORTS);
     }
 
     @Override

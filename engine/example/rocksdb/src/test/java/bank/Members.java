@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.NodeBuffers;
 
 /** Runs three members of a bank as processes with 256 MiB of heap. */
 final class Members implements AutoCloseable {
@@ -106,5 +107,6 @@ final class Members implements AutoCloseable {
                 kill(id);
             }
         }
+        NodeBuffers.remove(firstPort, 2 * COUNT);
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.NodeBuffers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks what {@code balsa cluster} shows of its nodes' messages. One node is enough for that. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClusterConsoleIT {
+    private final int port = FreePorts.neighbours(3);
     @TempDir
     private Path dir;
     private volatile Process cluster;
@@ -30,6 +32,7 @@ class ClusterConsoleIT {
             cluster.destroy();
             cluster.waitFor();
         }
+        NodeBuffers.remove(port + 1, 1);
     }
 
     @Test
@@ -57,7 +60,6 @@ class ClusterConsoleIT {
     }
 
     private void start(String... options) throws IOException {
-        final int port = FreePorts.neighbours(3);
         final ProcessBuilder command = new ProcessBuilder("bin/balsa", "cluster", "--dir", dir.resolve("c").toString(),
             "--nodes", "1", "--port", "" + port, "--raft-port", "" + (port + 1));
         command.command().addAll(List.of(options));

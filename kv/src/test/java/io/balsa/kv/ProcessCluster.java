@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.NodeBuffers;
 
 /** Real node processes from the packaged jar, on free ports of this host; what they say goes to a file each. */
 final class ProcessCluster implements AutoCloseable {
@@ -326,7 +327,9 @@ final class ProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        Stream.of(processes).filter(process -> process != null).forEach(Process::destroyForcibly);
+        Stream.of(processes).filter(process -> process != null).map(Process::destroyForcibly).toList()
+            .forEach(process -> process.onExit().join());
+        NodeBuffers.remove(raftPort, RAFT_PORT_STEP * size());
     }
 
     private Path messages(int node) {

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -18,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.AeronConfig;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.cli.Main;
@@ -29,7 +27,7 @@ import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.raft.testkit.FreePorts;
-import org.agrona.IoUtil;
+import io.balsa.raft.testkit.NodeBuffers;
 
 /** Coordinators and workers as processes, and eight books for them to read. */
 final class LabService implements AutoCloseable {
@@ -233,19 +231,7 @@ final class LabService implements AutoCloseable {
             .filter(each -> each != null).toList()) {
             process.destroyForcibly().onExit().join();
         }
-        removeBuffers();
-    }
-
-    /** A coordinator that is killed keeps its buffers for its next start, of which there is none. */
-    private void removeBuffers() {
-        final Set<String> ends = IntStream.range(0, coordinators.length)
-            .mapToObj(id -> "-" + id + "-" + (firstPort + 2 * id)).collect(Collectors.toSet());
-        try (Stream<Path> all = Files.list(AeronConfig.defaultDirectoryBase())) {
-            all.filter(each -> ends.stream().anyMatch(each.toString()::endsWith))
-                .forEach(each -> IoUtil.delete(each.toFile(), true));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        NodeBuffers.remove(firstPort, 2 * coordinators.length);
     }
 
     private JobClient client() {

@@ -1,0 +1,38 @@
+package io.balsa.raft.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import org.agrona.IoUtil;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Frees the network buffers of nodes that a test has killed. A killed node's buffers stay in {@code /dev/shm} until its
+ * next start, which never comes after the test.
+ */
+@NullMarked
+public final class NodeBuffers {
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    private NodeBuffers() {
+    }
+
+    /**
+     * Removes the buffers of the nodes that listened on these ports, from the place that the transport uses by default.
+     * The ports must be the test's own, as those of {@link FreePorts} are, and their nodes must have ended.
+     */
+    public static void remove(int firstPort, int count) {
+        final Path base = Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY
+            : Path.of(System.getProperty("java.io.tmpdir"));
+        for (int port = firstPort; port < firstPort + count; port++) {
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(base, "balsa-*-*-*-" + port)) {
+                left.forEach(folder -> IoUtil.delete(folder.toFile(), true));
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot look for network buffers in " + base, e);
+            }
+        }
+    }
+}
