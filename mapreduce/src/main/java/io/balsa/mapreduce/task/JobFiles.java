@@ -1,7 +1,9 @@
 package io.balsa.mapreduce.task;
 
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,6 +32,7 @@ public final class JobFiles {
     /** The file in an output directory that lists the named outputs there. */
     public static final String NAMED_OUTPUTS = ".mr-named-outputs";
 
+    private static final int MOST_ATTEMPTS = 100;
     private static final FileAttribute<?> OWNERS =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
@@ -53,9 +56,21 @@ public final class JobFiles {
 
     /** Makes a directory as {@link #makeWorkDir(JobSpec, long)} does. */
     public static Path makeWorkDir(Path directory) throws IOException {
-        Files.createDirectories(directory.getParent());
-        return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
-            ? Files.createDirectories(directory, OWNERS) : Files.createDirectories(directory);
+        final boolean hasOwners = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
+        for (int attempt = 1;; attempt++) {
+            try {
+                Files.createDirectories(directory.getParent());
+                return hasOwners ? Files.createDirectory(directory, OWNERS) : Files.createDirectory(directory);
+            } catch (NoSuchFileException | FileAlreadyExistsException e) {
+                if (Files.isDirectory(directory)) {
+                    return directory;
+                }
+                // The end of another job removes the parent while it is empty, which shows as either exception.
+                if (attempt == MOST_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** The name of a run in the job's work directory. */
