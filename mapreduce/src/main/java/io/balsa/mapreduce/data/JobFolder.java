@@ -55,13 +55,18 @@ public final class JobFolder {
         final Path work = JobFiles.workDir(spec, jobId);
         removeTree(work);
         removeSubmitted(JobFiles.submittedDir(spec, jobId));
-        if (work.getParent().equals(Path.of(spec.outDir(), OWN_FOLDER)) && Files.isDirectory(work.getParent())) {
+        if (worksInOwnFolder(spec) && Files.isDirectory(work.getParent())) {
             try {
                 Files.deleteIfExists(work.getParent());
             } catch (final FileSystemException e) {
                 // other jobs are there, or it belongs to another account
             }
         }
+    }
+
+    /** Whether the folder around the job's own is made for jobs, so that the end of any job may remove it. */
+    static boolean worksInOwnFolder(JobSpec spec) {
+        return Path.of(spec.workDir()).equals(Path.of(spec.outDir(), OWN_FOLDER));
     }
 
     private static void removeSubmitted(Path folder) throws IOException {

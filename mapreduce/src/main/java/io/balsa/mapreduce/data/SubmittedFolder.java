@@ -36,6 +36,10 @@ public final class SubmittedFolder {
     public SubmittedFolder(JobSpec spec, long jobId) {
         folder = JobFiles.submittedDir(spec, jobId);
         model = Path.of(spec.workDir()).toAbsolutePath();
+        if (JobFolder.worksInOwnFolder(spec)) { // it can be removed and made again at any time, so it is no model
+            missing.add(model);
+            model = model.getParent();
+        }
         findModel();
     }
 

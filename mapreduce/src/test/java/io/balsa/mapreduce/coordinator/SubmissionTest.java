@@ -30,6 +30,7 @@ import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.JobFolder;
+import io.balsa.mapreduce.data.SubmittedFolder;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.JobFiles;
@@ -213,6 +214,18 @@ final class SubmissionTest {
 
         submit(2, job(1));
         assertEquals("700", modes(JobFiles.submittedDir(spec, 2)), "a run in one process stays private");
+    }
+
+    @Test
+    void theSharedFolderGetsItsRightsBackAfterTheEndOfAnotherJob() throws IOException {
+        final JobSpec spec = job(1).spec();
+        final Path shared = Files.createDirectories(Path.of(spec.workDir()));
+        Files.setAttribute(shared.getParent(), "unix:mode", Integer.parseInt("1770", 8));
+        final SubmittedFolder folder = new SubmittedFolder(spec, JOB);
+        JobFolder.removeAtLast(spec, 2);
+        JobFiles.makeWorkDir(folder.path()); // as the copy of a pipe does
+        assertTrue(folder.make().isEmpty());
+        assertEquals("1770", modes(shared));
     }
 
     private static String modes(Path... paths) throws IOException {

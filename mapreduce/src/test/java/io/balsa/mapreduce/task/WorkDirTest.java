@@ -41,7 +41,7 @@ final class WorkDirTest {
             final Path work = JobFiles.makeWorkDir(shared.resolve("job"));
             otherJob.join();
             assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(work)));
-            assertEquals(usual, Files.getPosixFilePermissions(shared), "other accounts need the shared folder");
+            assertEquals(usual, Files.getPosixFilePermissions(shared), "only the job's own folder is private");
             Files.delete(work);
         }
     }
