@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.Endpoint;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
@@ -53,6 +56,7 @@ final class ProcessCluster implements AutoCloseable {
     private final List<String> options;
     private final Map<Integer, Path> elsewhere = new HashMap<>();
     private final Map<Integer, Path> otherJars = new HashMap<>();
+    private final Set<Integer> boundPorts = ConcurrentHashMap.newKeySet();
     private Optional<Path> hosts = Optional.empty();
 
     /** @param options for every node beside those it needs */
@@ -177,6 +181,8 @@ final class ProcessCluster implements AutoCloseable {
             "--dir", nodeDir(node).toString(), "--stop-with-parent"));
         command.addAll(options);
         command.addAll(arguments);
+        final int bind = command.indexOf("--bind");
+        boundPorts.add(Endpoint.parse(bind < 0 ? raftAddresses().get(node) : command.get(bind + 1)).port());
         processes[node] = builder.command(command).redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(messages(node).toFile())).start();
     }
@@ -329,7 +335,7 @@ final class ProcessCluster implements AutoCloseable {
     public void close() {
         Stream.of(processes).filter(process -> process != null).map(Process::destroyForcibly).toList()
             .forEach(process -> process.onExit().join());
-        NodeBuffers.remove(raftPort, RAFT_PORT_STEP * size());
+        boundPorts.forEach(port -> NodeBuffers.remove(port, 1));
     }
 
     private Path messages(int node) {

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.NodeBuffers;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +21,11 @@ final class CoordinatorJoinIT {
     private final int port = FreePorts.neighbours(6);
     @TempDir
     private Path dir;
+
+    @AfterEach
+    void freeBuffers() {
+        NodeBuffers.remove(port, 6);
+    }
 
     @Test
     void aNewCoordinatorTakesThePlaceOfTheOnlyOne() throws Exception {

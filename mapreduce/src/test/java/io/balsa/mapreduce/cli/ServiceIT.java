@@ -14,6 +14,8 @@ import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.samples.Samples;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.MemoryDir;
+import io.balsa.raft.testkit.NodeBuffers;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +32,11 @@ final class ServiceIT {
     private Path dir;
     private final int port = FreePorts.neighbours(3);
     private final String link = "127.0.0.1:" + (port + 2);
+
+    @AfterEach
+    void freeBuffers() {
+        NodeBuffers.remove(port, 1);
+    }
 
     @Test
     void commandsThatWaitKeepTheirLeasesAndOutliveTheirCoordinator() throws Exception {

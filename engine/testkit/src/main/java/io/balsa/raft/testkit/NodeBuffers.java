@@ -21,14 +21,16 @@ public final class NodeBuffers {
     }
 
     /**
-     * Removes the buffers of the nodes that listened on these ports, from the place that the transport uses by default.
-     * The ports must be the test's own, as those of {@link FreePorts} are, and their nodes must have ended.
+     * Removes the buffers of this user's nodes that were bound to these ports, on any address, from the transport's
+     * default place. The ports must be the test's own, as those of {@link FreePorts} are, and their nodes must have
+     * ended.
      */
     public static void remove(int firstPort, int count) {
         final Path base = Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY
             : Path.of(System.getProperty("java.io.tmpdir"));
+        final String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9_.-]+", "_");
         for (int port = firstPort; port < firstPort + count; port++) {
-            try (DirectoryStream<Path> left = Files.newDirectoryStream(base, "balsa-*-*-*-" + port)) {
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(base, "balsa-" + user + "-*-*-" + port)) {
                 left.forEach(folder -> IoUtil.delete(folder.toFile(), true));
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot look for network buffers in " + base, e);
