@@ -64,13 +64,16 @@ public final class LogImage {
 
     /** A snapshot covers everything up to {@code base}, and nothing follows it. */
     void resetTo(LogEntry base) {
+        truncateFrom(base.index() + 1);
         size = (int) base.index();
         if (size > entries.length) {
-            entries = new LogEntry[2 * size];
+            entries = Arrays.copyOf(entries, 2 * size);
         }
-        Arrays.fill(entries, null);
-        for (LogEntry entry = base; entry != null; entry = entry.previous()) {
-            entries[(int) entry.index() - 1] = entry;
+        // An entry that is in its place has all before it in theirs, so a snapshot costs only what is new in it.
+        LogEntry entry = base;
+        for (int at = size - 1; at >= 0 && (entry == null || entries[at] != entry); at--) {
+            entries[at] = entry;
+            entry = entry == null ? null : entry.previous();
         }
         firstIndex = base.index() + 1;
     }

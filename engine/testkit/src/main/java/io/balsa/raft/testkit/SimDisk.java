@@ -268,8 +268,9 @@ public final class SimDisk implements CommittedLog.Disk {
         final SnapshotStore.Snapshot newest = covering().orElse(null);
         if (newest != imagedSnapshot) {
             imagedSnapshot = newest;
-            snapshotImage.clear();
-            if (newest != null) {
+            if (newest == null) {
+                snapshotImage.clear();
+            } else {
                 snapshotImage.resetTo(entry(newest.index(), newest.term()));
             }
         }
