@@ -41,7 +41,8 @@ final class Flows {
         driver.congestControlSupplier(
             (registrationId, channel, streamId, sessionId, term, mtu, control, source, clock, context, counters) -> {
                 final long key = Hashing.compoundKey(sessionId, streamId);
-                final ReceiveFlow flow = new ReceiveFlow(this, key, control, allocator.image(registrationId, term),
+                final ReceiveFlow flow = new ReceiveFlow(this, key, control, isOnThisHost.test(control.getAddress()),
+                    allocator.image(registrationId, term),
                     Configuration.receiverWindowLength(term, context.initialWindowLength()),
                     context.receiverCachedNanoClock().nanoTime());
                 receiving.put(key, flow);

@@ -134,7 +134,8 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
             status.frameLength(STATUS_LENGTH);
             flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.longestTerm(), clock.nanoTime());
             sendTo(statusBytes.clear(), flow.sender());
-        } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK || flow.admitsNak(clock.nanoTime())) {
+        } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK
+            || flow.admitsNak(reply.length(), clock.nanoTime())) {
             sendTo(buffer, flow.sender());
         }
     }

@@ -9,7 +9,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Keeps the {@link Report} of one image, and makes Aeron send a status message when the report has news. A sender that
- * does not number its datagrams gets Aeron's static window and NAKs.
+ * does not number its datagrams gets Aeron's static window and NAKs, between hosts at a {@link NakPace}.
  */
 final class ReceiveFlow implements CongestionControl {
     /** Reports repair loss. NAKs remain as a second line, and to show the sender a gap that never closes. */
@@ -20,6 +20,8 @@ final class ReceiveFlow implements CongestionControl {
     private final CompletableFuture<Boolean> allocated;
     private final int window;
     private final Report report = new Report();
+    private final boolean isOnThisHost;
+    private final NakPace nakPace;
     private InetSocketAddress sender;
     private long newestNs;
     private long reportedNs;
@@ -28,13 +30,15 @@ final class ReceiveFlow implements CongestionControl {
     private boolean hasJustReceived;
     private boolean hasNews;
 
-    ReceiveFlow(Flows flows, long key, InetSocketAddress sender, CompletableFuture<Boolean> allocated, int window,
-                long nowNs) {
+    ReceiveFlow(Flows flows, long key, InetSocketAddress sender, boolean isOnThisHost,
+                CompletableFuture<Boolean> allocated, int window, long nowNs) {
         this.allocated = allocated;
         this.flows = flows;
         this.key = key;
         this.sender = sender;
+        this.isOnThisHost = isOnThisHost;
         this.window = window;
+        nakPace = new NakPace(nowNs);
         reportedNs = nowNs - Report.INTERVAL_NS;
         newestNs = nowNs;
         nakNs = nowNs;
@@ -92,8 +96,11 @@ final class ReceiveFlow implements CongestionControl {
     }
 
     /** Returns whether the NAK that Aeron wants to send shall leave. */
-    boolean admitsNak(long nowNs) {
-        if (report.newest > 0 && nowNs - nakNs < NAK_INTERVAL_NS) {
+    boolean admitsNak(int length, long nowNs) {
+        if (report.newest == 0) {
+            return isOnThisHost || nakPace.admits(length, nowNs);
+        }
+        if (nowNs - nakNs < NAK_INTERVAL_NS) {
             return false;
         }
         nakNs = nowNs;

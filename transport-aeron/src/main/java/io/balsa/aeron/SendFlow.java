@@ -14,7 +14,7 @@ import org.agrona.concurrent.status.CountersManager;
 
 /**
  * Connects one publication to another host with its {@link LossRepair}. Towards a receiver of an older version, which
- * sends no {@link Report}s, it leaves window and repair to Aeron.
+ * sends no {@link Report}s, it leaves window and repair to Aeron, at a {@link NakPace}.
  */
 final class SendFlow extends UnicastFlowControl {
     private final Flows flows;
@@ -28,6 +28,7 @@ final class SendFlow extends UnicastFlowControl {
     private RoundTrip roundTrip;
     private LossRepair repair;
     private StuckGap stuckGap;
+    private NakPace nakPace;
     private boolean isReported;
     private boolean isHeld;
     private long heardNs;
@@ -50,6 +51,7 @@ final class SendFlow extends UnicastFlowControl {
         this.termLength = termLength;
         positionBits = LogBufferDescriptor.positionBitsToShift(termLength);
         stuckGap = new StuckGap(channel.remoteData(), flows.threads::warn);
+        nakPace = new NakPace(context.senderCachedNanoClock().nanoTime());
         flows.onInitialized(this);
     }
 
@@ -122,9 +124,9 @@ final class SendFlow extends UnicastFlowControl {
     }
 
     /** Returns whether Aeron shall answer a NAK: beside reports, only for a gap that they do not explain. */
-    boolean onNak(int termId, int termOffset, long nowNs) {
+    boolean onNak(int termId, int termOffset, int length, long nowNs) {
         stuckGap.onNak(position(termId, termOffset), nowNs);
-        return repair.isSettled();
+        return isReported ? repair.isSettled() : nakPace.admits(length, nowNs);
     }
 
     int repair(long nowNs) {

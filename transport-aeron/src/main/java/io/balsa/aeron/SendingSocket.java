@@ -71,7 +71,7 @@ final class SendingSocket extends SendChannelEndpoint {
         if (flow != null && flow.streamId() != nak.streamId()) {
             return; // the gate vouches for the stream only, and this session belongs to another key
         }
-        if (flow == null || flow.onNak(nak.termId(), nak.termOffset(), clock.nanoTime())) {
+        if (flow == null || flow.onNak(nak.termId(), nak.termOffset(), nak.length(), clock.nanoTime())) {
             super.onNakMessage(nak, buffer, length, source);
         }
     }

@@ -1,0 +1,31 @@
+package io.balsa.aeron;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the repair by NAKs between hosts, which remains with a peer that knows no {@link Report}s.
+ *
+ * <p>Aeron repeats a NAK until the gap closes, and answers each one with the whole gap at once. After a narrow link has
+ * dropped most of a window, NAKs then come faster than the sender's loop can answer them, and heartbeats wait for as
+ * long as the peer runs. So each NAK that passes is followed by a pause in proportion to its gap.
+ */
+final class NakPace {
+    /** Allows 5 MB a second. */
+    private static final long NS_PER_BYTE = 200;
+    private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private long opensNs;
+
+    NakPace(long nowNs) {
+        opensNs = nowNs;
+    }
+
+    /** Returns whether a NAK for so many bytes may pass. The receiver repeats one that may not. */
+    boolean admits(int length, long nowNs) {
+        if (nowNs - opensNs < 0) {
+            return false;
+        }
+        opensNs = nowNs + Math.clamp(length * NS_PER_BYTE, SHORTEST_PAUSE_NS, ReceiveFlow.NAK_INTERVAL_NS);
+        return true;
+    }
+}
