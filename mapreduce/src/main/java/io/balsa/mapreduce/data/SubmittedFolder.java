@@ -8,6 +8,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,17 +31,25 @@ public final class SubmittedFolder {
     private final Path folder;
     /** The folders between that one and the model, innermost first. */
     private final List<Path> missing = new ArrayList<>();
+    /** The rights of a model that the end of another job may remove, and this job then makes again. */
+    private final Map<String, Object> notedRights;
     private Path model;
 
     /** Notes which folders are there, and writes nothing. */
     public SubmittedFolder(JobSpec spec, long jobId) {
         folder = JobFiles.submittedDir(spec, jobId);
         model = Path.of(spec.workDir()).toAbsolutePath();
-        if (JobFolder.worksInOwnFolder(spec)) { // it can be removed and made again at any time, so it is no model
-            missing.add(model);
-            model = model.getParent();
-        }
         findModel();
+        notedRights = missing.isEmpty() && JobFolder.worksInOwnFolder(spec) ? rightsOf(model) : Map.of();
+    }
+
+    /** Returns group, mode and owner; nothing if the folder has gone, or its file system knows none. */
+    private static Map<String, Object> rightsOf(Path path) {
+        try {
+            return Files.readAttributes(path, "unix:gid,mode,uid");
+        } catch (final IOException | UnsupportedOperationException e) {
+            return Map.of();
+        }
     }
 
     private void findModel() {
@@ -59,6 +68,11 @@ public final class SubmittedFolder {
         findModel(); // the end of another job may have removed it
         try {
             JobFiles.makeWorkDir(folder);
+            if (missing.isEmpty() && !notedRights.isEmpty() && !notedRights.equals(rightsOf(model))) {
+                for (final String right : List.of("gid", "mode", "uid")) {
+                    trySet(model, "unix:" + right, notedRights.get(right));
+                }
+            }
             for (final Path made : missing) {
                 inherit(made, MODE);
             }

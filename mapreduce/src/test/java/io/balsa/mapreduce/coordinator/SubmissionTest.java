@@ -220,12 +220,13 @@ final class SubmissionTest {
     void theSharedFolderGetsItsRightsBackAfterTheEndOfAnotherJob() throws IOException {
         final JobSpec spec = job(1).spec();
         final Path shared = Files.createDirectories(Path.of(spec.workDir()));
-        Files.setAttribute(shared.getParent(), "unix:mode", Integer.parseInt("1770", 8));
+        Files.setAttribute(shared, "unix:mode", Integer.parseInt("1770", 8));
         final SubmittedFolder folder = new SubmittedFolder(spec, JOB);
         JobFolder.removeAtLast(spec, 2);
         JobFiles.makeWorkDir(folder.path()); // as the copy of a pipe does
         assertTrue(folder.make().isEmpty());
-        assertEquals("1770", modes(shared));
+        folder.share();
+        assertEquals("1770 770", modes(shared, folder.path()));
     }
 
     private static String modes(Path... paths) throws IOException {
