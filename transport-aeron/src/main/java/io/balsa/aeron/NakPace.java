@@ -7,10 +7,11 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Aeron repeats a NAK until the gap closes, and answers each one with the whole gap at once. After a narrow link has
  * dropped most of a window, NAKs then come faster than the sender's loop can answer them, and heartbeats wait for as
- * long as the peer runs. So each NAK that passes is followed by a pause in proportion to its gap.
+ * long as the peer runs. So each NAK that passes is followed by a pause in proportion to its gap. A loss within that
+ * gap waits for the pause too, 200 ms at most.
  */
 final class NakPace {
-    /** Allows 5 MB a second. */
+    /** Allows 5 MB a second for each stream. */
     private static final long NS_PER_BYTE = 200;
     private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 

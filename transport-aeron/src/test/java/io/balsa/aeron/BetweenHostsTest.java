@@ -200,7 +200,26 @@ class BetweenHostsTest {
     @ParameterizedTest(name = "the sender is older: {0}")
     @ValueSource(booleans = {false, true})
     void aeronRepairsLossForAPeerThatKnowsNoReports(boolean senderIsOlder) throws IOException {
-        start(new Shape(1_000, 2, 4_000, 2), config -> config, new SteppedClock() {
+        startWithoutReports(new Shape(1_000, 2, 4_000, 2), senderIsOlder);
+        transfer(200);
+        assertEquals(0, group.node(0).roundTripNs(1), "no report was read");
+    }
+
+    @ParameterizedTest(name = "the sender is older: {0}")
+    @ValueSource(booleans = {false, true})
+    void naksDoNotFloodANarrowPathToAPeerThatKnowsNoReports(boolean senderIsOlder) throws IOException {
+        startWithoutReports(new Shape(2, 80, 64, 0), senderIsOlder);
+        final long endNs = nowNs + 2_000_000_000L;
+        turnUntil(() -> {
+            offer();
+            return nowNs > endNs;
+        });
+        // Two seconds at NakPace's rate, the first window, and the gap that began the last pause.
+        assertTrue(relay.out.offeredBytes < 13_000_000, relay.out.offeredBytes + " bytes");
+    }
+
+    private void startWithoutReports(Shape shape, boolean senderIsOlder) throws IOException {
+        start(shape, config -> config, new SteppedClock() {
             @Override
             public void apply(MediaDriver.Context driver, Aeron.Context client) {
                 super.apply(driver, client);
@@ -211,8 +230,6 @@ class BetweenHostsTest {
                 }
             }
         });
-        transfer(200);
-        assertEquals(0, group.node(0).roundTripNs(1), "no report was read");
     }
 
     @Test
