@@ -691,7 +691,7 @@
       <modules><module>kv/clients</module></modules>
     </profile>
     <profile>
-      <!-- every lab scenario under 1,000 seeds, for hours: -Plabs verify -Dseeds=N -->
+      <!-- every lab scenario under 1,000 seeds, for days: -Plabs verify -Dseeds=N -->
       <id>labs</id>
       <properties>
         <test.jvm/>

@@ -39,6 +39,14 @@ final class LogImageTest {
     }
 
     @Test
+    void whatAShorterSnapshotHasCutOffIsNotTakenForInPlace() {
+        final LogEntry longer = after(shared, 2, 200);
+        assertResetsTo(longer);
+        assertResetsTo(after(null, 4, 20));
+        assertResetsTo(longer);
+    }
+
+    @Test
     void nothingIsKnownBeforeAnUnknownEntry() {
         assertResetsTo(shared);
         assertResetsTo(after(new LogEntry(5, 2), 2, 10));
