@@ -38,8 +38,12 @@ public final class Levels {
     public static final int FEED = 5;
     /** Priorities and the lease's length in the membership. */
     public static final int LEADER_POLICY = 5;
+    /** Log documents that hold a run of entries, and segment files that are used again. */
+    public static final int BATCHES = 6;
+    /** Commands of sessions whose header takes only the bytes that its numbers need. */
+    public static final int SHORT_HEADERS = 6;
 
-    private static final int NEWEST = ORDERED_COMMANDS;
+    private static final int NEWEST = BATCHES;
 
     private Levels() {
     }
