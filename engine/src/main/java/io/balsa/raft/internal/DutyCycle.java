@@ -44,6 +44,7 @@ public final class DutyCycle {
     private final RaftLog.PersistedConsumer onPersisted;
 
     private long firstIndex;
+    private int level;
     private boolean isVerdictKept;
     private boolean isNamingKept;
     private long askedForRoomNs;
@@ -64,6 +65,23 @@ public final class DutyCycle {
         askedForRoomNs = parts.nowNs;
         isNamingKept = parts.storage.isNamingKept();
         core.belonging().onNamingKept(isNamingKept);
+        log.expectBytes(expectedLogBytes());
+        tellLevel();
+    }
+
+    /** Returns how long the log grows between two compactions: what is kept, and what calls for the next one. */
+    private long expectedLogBytes() {
+        final long everyBytes =
+            parts.checkpoints == null ? parts.config.snapshotEveryBytes() : parts.checkpoints.everyBytes();
+        return everyBytes + Math.min(parts.config.keepLogBytes(), Long.MAX_VALUE - everyBytes);
+    }
+
+    private void tellLevel() {
+        final int committed = parts.leadership.get().level();
+        if (committed != level) {
+            level = committed;
+            log.onLevel(committed);
+        }
     }
 
     /** Runs one cycle. Returns how much was done, or {@link #LOOP_IS_GONE}. */
@@ -109,6 +127,7 @@ public final class DutyCycle {
             work += parts.transport.doWork(); // messages leave before the state machine takes its time
             parts.stages.sent();
         }
+        tellLevel();
         log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
         parts.events.members(parts.configurations, core.commitIndex());
         final int applied = parts.applier.doWork();
@@ -209,6 +228,11 @@ public final class DutyCycle {
         final long sendNs = Math.min(Math.min(parts.sender.dueNs(nowNs), parts.feeds.dueNs()),
             parts.submissions == null ? dueNs : Math.min(parts.submissions.dueNs(nowNs), parts.streams.dueNs()));
         return Math.max(Math.min(dueNs, sendNs) - nowNs, BUSY_NS);
+    }
+
+    /** Ends a pause between the log's forces, for a caller who may be waiting for the durable index of a status. */
+    void forceSoon() {
+        log.forceSoon();
     }
 
     public RaftStatus status() {

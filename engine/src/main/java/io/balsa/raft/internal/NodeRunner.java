@@ -242,6 +242,7 @@ public final class NodeRunner<R extends @Nullable Object> {
                 }
                 final long asked = statusAsked.get();
                 if (asked > statusAnswered) {
+                    cycle.forceSoon();
                     status = cycle.status();
                     if (metricsAsked) {
                         metricsAsked = false;

@@ -143,6 +143,27 @@ public interface RaftLog extends AutoCloseable {
     long forcedIndex();
 
     /**
+     * Asks the log to force all that was appended so far without delay, since somebody waits for
+     * {@link #forcedIndex()}. Only a log that pauses between its forces has anything to do.
+     */
+    default void forceSoon() {
+    }
+
+    /**
+     * Tells the log the {@link Levels level} that is known to be committed, at the start and whenever it rises. The log
+     * may use the formats of that level from now on.
+     */
+    default void onLevel(int level) {
+    }
+
+    /**
+     * Tells the log how many bytes of entries it will hold before each compaction, as a rule. Up to that size it may
+     * keep the space that a compaction frees, for the entries to come.
+     */
+    default void expectBytes(long bytes) {
+    }
+
+    /**
      * Says that more may be appended before {@link #endBatch}, so the log need not wake its thread until then. The
      * entries then share one force, and the caller's messages leave first.
      */

@@ -49,6 +49,11 @@ public final class Checkpoints {
         unchangedNs = nowNs;
     }
 
+    /** Returns after how many bytes of entries a checkpoint is due. */
+    public long everyBytes() {
+        return everyBytes;
+    }
+
     void applied(int entryBytes) {
         bytes += entryBytes;
     }

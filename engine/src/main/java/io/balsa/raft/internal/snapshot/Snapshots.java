@@ -393,6 +393,9 @@ public final class Snapshots {
         final long covered = Math.max(markIndex, newest.isPresent() ? newest.get().index() : 0);
         final long needed = Math.min(held.lowestIndex(), onDemand == null ? Long.MAX_VALUE : onDemand.heldIndex());
         final long index = Math.min(covered, needed);
+        if (index > durableIndex) {
+            log.forceSoon();
+        }
         if (index > compactedTo && index <= durableIndex && log.compact(index, config.keepLogBytes())) {
             compactedTo = index;
         }
