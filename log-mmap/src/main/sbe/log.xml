@@ -24,6 +24,10 @@
       <type name="length" primitiveType="uint32" maxValue="2097152"/>
       <type name="varData" primitiveType="uint8" length="0"/>
     </composite>
+    <composite name="shortDataEncoding">
+      <type name="length" primitiveType="uint16"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
   </types>
 
   <sbe:message name="SegmentHeader" id="1" description="First in every segment: whose it is and where it continues">
@@ -62,5 +66,14 @@
                description="All entries before are void: a durable snapshot stands for everything up to this one">
     <field name="baseIndex" id="1" type="int64"/>
     <field name="baseTerm" id="2" type="int64" description="the term of that entry"/>
+  </sbe:message>
+
+  <sbe:message name="Entries" id="7" description="A run of short entries of one term; its header has version 4">
+    <field name="firstIndex" id="1" type="int64"/>
+    <field name="term" id="2" type="int64"/>
+    <group name="entry" id="3" dimensionType="groupSizeEncoding">
+      <field name="kind" id="4" type="int8"/>
+      <data name="command" id="5" type="shortDataEncoding"/>
+    </group>
   </sbe:message>
 </sbe:messageSchema>

@@ -10,11 +10,11 @@ import io.balsa.mmap.disk.Disk;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog.EntryConsumer;
 import io.balsa.raft.spi.StorageException;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads entries that are no longer in memory from the segments, and verifies each. Keeps a few windows into the files
- * open and remembers where the last few reads ended, so that followers which catch up side by side read on in sequence.
+ * Reads entries that are no longer in memory from the segments, and verifies each record. Keeps a few windows into the
+ * files open and remembers where the last few reads ended, so that followers which catch up side by side read on in
+ * sequence.
  *
  * <p>Belongs to the loop thread.
  */
@@ -25,6 +25,7 @@ final class ColdReader implements AutoCloseable {
 
     private final IndexMap indexMap;
     private final IntFunction<Path> fileOf;
+    private final long storeId;
     private final Disk disk;
     private final SegmentView[] views = new SegmentView[VIEWS];
     private final long[] lastUse = new long[VIEWS];
@@ -37,12 +38,15 @@ final class ColdReader implements AutoCloseable {
     private long index;
     private int anchor;
     private int payload;
+    private int nextWord;
+    private final RecordEntries entries = new RecordEntries();
     private SegmentView view;
 
     /** @param fileOf names the file of a segment */
-    ColdReader(IndexMap indexMap, IntFunction<Path> fileOf, Disk disk) {
+    ColdReader(IndexMap indexMap, IntFunction<Path> fileOf, long storeId, Disk disk) {
         this.indexMap = indexMap;
         this.fileOf = fileOf;
+        this.storeId = storeId;
         this.disk = disk;
         forgetCursors();
     }
@@ -72,7 +76,8 @@ final class ColdReader implements AutoCloseable {
             step();
         }
         long consumed = firstIndex - 1;
-        while (deliver(consumer)) {
+        while (consumer.onEntry(index, entries.term(), entries.kind(), view.buffer(), entries.offset(),
+            entries.length())) {
             consumed = index;
             if (index == lastIndex) {
                 break;
@@ -100,71 +105,88 @@ final class ColdReader implements AutoCloseable {
         }
     }
 
-    private boolean deliver(EntryConsumer consumer) {
-        if (!isEntryHere()) {
-            view.lookAgain(); // what the window holds may be older than the entry
-            if (!isEntryHere()) {
-                throw damaged(problem());
-            }
-        }
-        final UnsafeBuffer buffer = view.buffer();
-        final int record = view.at(payload);
-        return consumer.onEntry(index, Records.entryTerm(buffer, record), Records.entryKind(buffer, record), buffer,
-            Records.commandOffset(record), Records.commandLength(buffer, record));
-    }
-
-    private boolean isEntryHere() {
-        return view.isRecord(payload) && isHeaderOfEntry();
-    }
-
-    private boolean isHeaderOfEntry() {
-        final int record = view.at(payload);
-        return Records.isEntry(view.buffer(), record) && Records.entryIndex(view.buffer(), record) == index;
-    }
-
-    private String problem() {
-        if (!view.fits(payload) || !isHeaderOfEntry()) {
-            return "no entry where it was written";
-        }
-        final int expected = view.computedCrc(payload);
-        return String.format(Locale.ROOT, "checksum %08x, expected %08x",
-            Records.storedCrc(view.buffer(), view.at(payload)), expected);
-    }
-
     private void step() {
         index++;
         if (anchor + 1 < indexMap.size() && indexMap.anchorIndex(anchor + 1) == index) {
             anchor++;
             go(indexMap.anchorLocation(anchor));
-        } else {
-            payload = next();
+        } else if (!entries.next()) {
+            enterNext();
         }
-    }
-
-    private int next() {
-        int next = view.nextPayload(payload);
-        if (next == SegmentView.NONE) {
-            view.lookAgain();
-            next = view.nextPayload(payload);
-        }
-        if (next == SegmentView.NONE) {
-            throw damaged("the file ends before it");
-        }
-        return next;
     }
 
     private void begin(long atIndex, long location) {
         index = atIndex;
         payload = IndexMap.payload(location);
         view = viewOf(IndexMap.segment(location));
+        enter();
     }
 
     /** Walks on, with the same window as long as it is the same segment. */
     private void go(long location) {
+        if (location == IndexMap.location(view.segment(), payload) && entries.next()) {
+            return;
+        }
         payload = IndexMap.payload(location);
         if (view.segment() != IndexMap.segment(location)) {
             view = viewOf(IndexMap.segment(location));
         }
+        enter();
+    }
+
+    private void enter() {
+        if (!findEntry()) {
+            view.lookAgain(); // what the window holds may be older than the entry
+            if (!findEntry()) {
+                throw damaged(problem());
+            }
+        }
+    }
+
+    private void enterNext() {
+        payload = view.payloadFrom(nextWord);
+        if (payload == SegmentView.NONE || !findEntry()) {
+            view.lookAgain();
+            payload = view.payloadFrom(nextWord);
+            if (payload == SegmentView.NONE) {
+                payload = nextWord + SegmentView.WORD;
+                throw damaged("the file ends before it");
+            }
+            enter();
+        }
+    }
+
+    /** Verifies the record at {@link #payload}, and goes to the entry {@link #index} if that lies in it. */
+    private boolean findEntry() {
+        if (!view.isRecord(payload) || !isHeaderOfEntries()
+            || !RecordBodies.isWellFormed(view.buffer(), view.at(payload))) {
+            return false;
+        }
+        entries.wrap(view.buffer(), view.at(payload));
+        if (index < entries.index() || index > entries.lastIndex()) {
+            return false;
+        }
+        while (entries.index() < index) {
+            entries.next();
+        }
+        nextWord = SegmentSpace.fileEnd(payload + (int) Records.recordLength(view.buffer(), view.at(payload)));
+        return true;
+    }
+
+    /** The tag tells this segment's records from those of the file's former use, which may have the same indexes. */
+    private boolean isHeaderOfEntries() {
+        final int record = view.at(payload);
+        return Records.storedTag(view.buffer(), record) == Records.storeTag(storeId, view.segment())
+            && RecordEntries.areIn(view.buffer(), record);
+    }
+
+    private String problem() {
+        if (!view.fits(payload) || view.isRecord(payload) || !isHeaderOfEntries()) {
+            return "no entry where it was written";
+        }
+        final int expected = view.computedCrc(payload);
+        return String.format(Locale.ROOT, "checksum %08x, expected %08x",
+            Records.storedCrc(view.buffer(), view.at(payload)), expected);
     }
 
     private int cursorBefore(long firstIndex) {

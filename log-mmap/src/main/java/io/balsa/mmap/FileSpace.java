@@ -2,8 +2,11 @@ package io.balsa.mmap;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 import io.balsa.mmap.disk.Disk;
 import org.agrona.BitUtil;
@@ -12,6 +15,8 @@ import org.agrona.BitUtil;
 final class FileSpace {
     // FALLOC_FL_PUNCH_HOLE and FALLOC_FL_KEEP_SIZE
     private static final int PUNCH_HOLE = 3;
+    private static final int UNSHARE_RANGE = 0x40;
+    private static final Path MAPPINGS = Path.of("/proc/self/maps");
     private static final long PAGE = SegmentSpace.PAGE;
 
     private FileSpace() {
@@ -39,6 +44,33 @@ final class FileSpace {
                 zeroed.write(page, 0, (int) Math.min(PAGE, bytes - at));
             }
         }
+    }
+
+    /** As {@link Disk#isUnshared}; false where the system does not say. */
+    static boolean isUnshared(Path file) throws IOException {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(MAPPINGS)
+            || (int) Files.getAttribute(file, "unix:nlink") != 1) {
+            return false;
+        }
+        Journal.Library.releaseSegments();
+        final String inode = " " + Long.toUnsignedString((long) Files.getAttribute(file, "unix:ino")) + " ";
+        final String name = "/" + file.getFileName();
+        try (Stream<String> mappings = Files.lines(MAPPINGS, StandardCharsets.ISO_8859_1)) {
+            return mappings.noneMatch(mapping -> mapping.endsWith(name) && mapping.contains(inode));
+        }
+    }
+
+    /**
+     * As {@link Disk#reallocate}. The cache goes because it holds large folios, and a force writes each as a whole.
+     *
+     * @param mayShareBlocks whether a copy by reflink may hold the file's blocks too; it then gets blocks of its own
+     */
+    static void reallocate(Path file, long bytes, boolean mayShareBlocks) throws IOException {
+        if (!Journal.Library.fallocate(file, 0, 0, bytes) || Files.size(file) < bytes
+            || (mayShareBlocks && !Journal.Library.fallocate(file, UNSHARE_RANGE, 0, bytes))) {
+            throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + freeSpace(file) + " are free");
+        }
+        Journal.Library.dropCache(file);
     }
 
     /** As {@link Disk#giveBack}; does nothing where the system cannot do it. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.RaftException;
+import jnr.ffi.LibraryLoader;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.core.Jvm;
@@ -49,6 +50,15 @@ final class Journal implements AutoCloseable {
     /** Serves those who run before a queue is opened. Its use leaves the queue's classes uninitialised. */
     static final class Library {
         private static final int O_RDWR = 2;
+        private static final int POSIX_FADV_DONTNEED = 4;
+
+        /** The one call that the library's binding lacks. Public, since its implementation is generated elsewhere. */
+        public interface FileAdvice {
+            FileAdvice LIBC = LibraryLoader.create(FileAdvice.class)
+                .load(jnr.ffi.Platform.getNativePlatform().getStandardCLibraryName());
+
+            int posix_fadvise(int descriptor, long offset, long length, int advice);
+        }
 
         private Library() {
         }
@@ -60,6 +70,44 @@ final class Journal implements AutoCloseable {
 
         static boolean hasNativePart() {
             return !PosixAPI.posix().getClass().getSimpleName().startsWith("NoOp");
+        }
+
+        /** As {@link io.balsa.mmap.disk.Disk#mapPages}. The advice is unknown before Linux 5.14. */
+        static boolean mapPages(long mapping, int from, int to) throws IOException {
+            if (advise(mapping, from, to, MADV_POPULATE_WRITE)) {
+                return true;
+            }
+            if (Platform.CURRENT == Platform.LINUX && PosixAPI.posix().lastError() == EFAULT) {
+                throw new IOException("a page between " + from + " and " + to + " cannot be read, or has no space");
+            }
+            return false;
+        }
+
+        /** Returns whether the advice was taken. Its numbers are Linux's. */
+        private static boolean advise(long mapping, int from, int to, int advice) {
+            final long start = from / PAGE * PAGE;
+            return Platform.CURRENT == Platform.LINUX
+                && PosixAPI.posix().madvise(mapping + start, to - start, advice) == 0;
+        }
+
+        /** Lets the library unmap the segments that it has left, which it does on a thread of its own otherwise. */
+        static void releaseSegments() {
+            BackgroundResourceReleaser.releasePendingResources();
+        }
+
+        /** Takes the forced pages of a file out of the page cache. Best effort. */
+        static void dropCache(Path file) {
+            final PosixAPI posix = PosixAPI.posix();
+            final int descriptor = posix.open(file.toString(), O_RDWR, 0);
+            if (descriptor >= 0) {
+                try {
+                    FileAdvice.LIBC.posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
+                } catch (LinkageError absent) {
+                    // forces then write more than they need to
+                } finally {
+                    posix.close(descriptor);
+                }
+            }
         }
 
         /** Makes the call of this name, and returns whether it worked. */
@@ -176,16 +224,9 @@ final class Journal implements AutoCloseable {
         document.close();
     }
 
-    /**
-     * Makes the pages of a range writable by a call, in place of a fault for each. A thread that waits for the disk in
-     * a fault holds up the garbage collector, and so all threads. Does nothing before Linux 5.14.
-     *
-     * @throws IOException where a store would fault
-     */
-    void mapPages(int from, int to) throws IOException {
-        if (advise(from, to, MADV_POPULATE_WRITE) != 0 && PosixAPI.posix().lastError() == EFAULT) {
-            throw new IOException("a page between " + from + " and " + to + " cannot be read, or has no space");
-        }
+    /** Returns the address of the current segment's first byte. */
+    long address() {
+        return mapping;
     }
 
     /**
@@ -193,15 +234,7 @@ final class Journal implements AutoCloseable {
      * and interrupt the other processors each time. Best effort.
      */
     void unmapPages(int from, int to) {
-        advise(from, to, MAdviseFlag.MADV_DONTNEED.value());
-    }
-
-    private int advise(int from, int to, int advice) {
-        if (Platform.CURRENT != Platform.LINUX) {
-            return 0; // the numbers of the advice are Linux's
-        }
-        final long start = from / PAGE * PAGE;
-        return PosixAPI.posix().madvise(mapping + start, to - start, advice);
+        Library.advise(mapping, from, to, MAdviseFlag.MADV_DONTNEED.value());
     }
 
     /**
@@ -210,7 +243,7 @@ final class Journal implements AutoCloseable {
      * durable does not depend on it.
      */
     private void adviseSmallPages() {
-        advise(0, segmentBytes, MAdviseFlag.MADV_RANDOM.value());
+        Library.advise(mapping, 0, segmentBytes, MAdviseFlag.MADV_RANDOM.value());
     }
 
     /**

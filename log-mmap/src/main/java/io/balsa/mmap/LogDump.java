@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.record.CloseDecoder;
 import io.balsa.mmap.record.CompactionDecoder;
-import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
@@ -37,6 +36,7 @@ public final class LogDump {
     private final Consumer<String> lines;
     private final Disk disk;
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
+    private final RecordEntries entries = new RecordEntries();
     /** Whether an entry that is needed was met: what cannot be read before it was given back, and is no damage. */
     private boolean needed;
     private long firstNeeded;
@@ -50,7 +50,8 @@ public final class LogDump {
     }
 
     /**
-     * Dumps the vote file in one line and every record in one line, in the order they were written.
+     * Dumps the vote file in one line and every record in one line, in the order they were written. A record of
+     * several entries gets a line for each.
      *
      * @param dir   a node's directory
      * @param lines takes each line as it is read
@@ -140,25 +141,20 @@ public final class LogDump {
     }
 
     private void dump(SegmentView view, int tag, int first) {
-        int word = 0;
         int payload = first;
+        boolean isOwnSegment = false;
         while (payload != SegmentView.NONE) {
             if (!view.isRecord(payload)) {
                 tell(payload, needed ? "damaged" : "given back from here on");
                 payload = view.search(payload, tag);
+            } else if (isOwnSegment && Records.storedTag(view.buffer(), view.at(payload)) != tag) {
+                tell(payload, "left from the file's former use, or foreign");
+                payload = view.search(payload, tag);
             } else {
                 final int record = view.at(payload);
-                final String text = record(view.buffer(), record, tag);
-                tell(payload, text);
-                if (header.templateId() == EntryDecoder.TEMPLATE_ID
-                    && RecordBodies.isWellFormed(view.buffer(), record)) {
-                    needed |= Records.entryIndex(view.buffer(), record) >= firstNeeded;
-                    if (isAskedFor(view.buffer(), record)) {
-                        found = true;
-                        lines.accept(text);
-                    }
-                }
-                word = payload + (int) Records.recordLength(view.buffer(), record);
+                isOwnSegment = Records.storedTag(view.buffer(), record) == tag;
+                dumpRecord(view.buffer(), record, payload, tag);
+                final int word = payload + (int) Records.recordLength(view.buffer(), record);
                 final int next = view.payloadFrom(word + 3 & ~3);
                 payload = next == SegmentView.NONE ? view.search(word, tag) : next;
                 if (payload != next) {
@@ -168,20 +164,33 @@ public final class LogDump {
         }
     }
 
-    private String record(DirectBuffer buffer, int payload, int tag) {
-        header.wrap(buffer, payload);
+    /** Lists a record in one line, or in one for each of its entries. */
+    private void dumpRecord(DirectBuffer buffer, int record, int place, int tag) {
+        header.wrap(buffer, record);
+        final boolean isOwn = (int) header.storeTag() == tag;
         final String chain = String.format(Locale.ROOT, "record %d crc %08x prev %08x durable %d%s ",
-            header.recordSeq(), header.crc32c(), header.prevCrc(), header.durableSeq(),
-            (int) header.storeTag() == tag ? "" : " foreign");
-        if (!RecordBodies.isWellFormed(buffer, payload)) {
-            return chain + "kind " + header.templateId() + " with an impossible length or number";
+            header.recordSeq(), header.crc32c(), header.prevCrc(), header.durableSeq(), isOwn ? "" : " foreign");
+        if (!RecordBodies.isWellFormed(buffer, record)) {
+            tell(place, chain + "kind " + header.templateId() + " with an impossible length or number");
+        } else if (RecordEntries.areIn(buffer, record)) {
+            entries.wrap(buffer, record);
+            do {
+                needed |= entries.index() >= firstNeeded;
+                if (only.isEmpty()) {
+                    tell(place, chain + entry());
+                } else if (isOwn && only.getAsLong() == entries.index()) {
+                    found = true;
+                    lines.accept(chain + entry());
+                }
+            } while (entries.next());
+        } else {
+            tell(place, chain + other(buffer, record));
         }
-        return chain + switch (header.templateId()) {
+    }
+
+    private String other(DirectBuffer buffer, int payload) {
+        return switch (header.templateId()) {
             case SegmentHeaderDecoder.TEMPLATE_ID -> segmentHeader(buffer, payload);
-            case EntryDecoder.TEMPLATE_ID -> "entry index " + Records.entryIndex(buffer, payload) + " term "
-                + Records.entryTerm(buffer, payload) + " " + kind(Records.entryKind(buffer, payload)) + " "
-                + Records.commandLength(buffer, payload) + " bytes" + members(buffer, payload)
-                + command(buffer, payload);
             case TruncateDecoder.TEMPLATE_ID -> "truncate from " + Records.truncatedFrom(buffer, payload);
             case CompactionDecoder.TEMPLATE_ID -> "compaction up to index " + Records.compactedTo(buffer, payload)
                 + " term " + Records.compactedTerm(buffer, payload);
@@ -193,29 +202,28 @@ public final class LogDump {
         };
     }
 
-    private boolean isAskedFor(DirectBuffer buffer, int payload) {
-        return only.isPresent() && only.getAsLong() == Records.entryIndex(buffer, payload);
+    private String entry() {
+        return "entry index " + entries.index() + " term " + entries.term() + " " + kind(entries.kind()) + " "
+            + entries.length() + " bytes" + members() + command();
     }
 
     /** Shows the beginning of every submitted command, and all of the command that was asked for. */
-    private String command(DirectBuffer buffer, int payload) {
-        final byte kind = Records.entryKind(buffer, payload);
-        final boolean whole = isAskedFor(buffer, payload);
-        final int offset = Records.commandOffset(payload);
-        final int length = Records.commandLength(buffer, payload);
-        if (kind == RaftLog.SESSION && (whole || only.isEmpty())) {
-            return ", " + CommandText.ofSession(buffer, offset, length, whole ? Integer.MAX_VALUE : EXCERPT);
+    private String command() {
+        final boolean whole = only.isPresent();
+        if (entries.kind() == RaftLog.SESSION) {
+            return ", " + CommandText.ofSession(entries.buffer(), entries.offset(), entries.length(),
+                whole ? Integer.MAX_VALUE : EXCERPT);
         }
-        return kind == RaftLog.COMMAND && whole ? ": " + CommandText.of(buffer, offset, length, Integer.MAX_VALUE) : "";
+        return entries.kind() == RaftLog.COMMAND && whole
+            ? ": " + CommandText.of(entries.buffer(), entries.offset(), entries.length(), Integer.MAX_VALUE) : "";
     }
 
-    private static String members(DirectBuffer buffer, int payload) {
-        if (Records.entryKind(buffer, payload) != RaftLog.CONFIGURATION) {
+    private String members() {
+        if (entries.kind() != RaftLog.CONFIGURATION) {
             return "";
         }
         try {
-            return ", " + MembershipText.of(Membership.decode(buffer, Records.commandOffset(payload),
-                Records.commandLength(buffer, payload)));
+            return ", " + MembershipText.of(Membership.decode(entries.buffer(), entries.offset(), entries.length()));
         } catch (RaftException ofAnotherVersion) {
             return ", " + ofAnotherVersion.getMessage();
         }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 
 import io.balsa.mmap.record.CloseDecoder;
 import io.balsa.mmap.record.CompactionDecoder;
+import io.balsa.mmap.record.EntriesDecoder;
 import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
@@ -127,6 +128,7 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
         return switch (templateId) {
             case SegmentHeaderDecoder.TEMPLATE_ID -> "segment header";
             case EntryDecoder.TEMPLATE_ID -> "entry";
+            case EntriesDecoder.TEMPLATE_ID -> "entries";
             case TruncateDecoder.TEMPLATE_ID -> "truncation";
             case CloseDecoder.TEMPLATE_ID -> "close";
             case CompactionDecoder.TEMPLATE_ID -> "compaction";

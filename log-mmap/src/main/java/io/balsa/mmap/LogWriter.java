@@ -13,9 +13,11 @@ import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderEncoder;
 import io.balsa.mmap.record.TruncateDecoder;
+import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.TimerSlack;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -44,6 +46,11 @@ final class LogWriter implements Runnable {
     private final LogLength length;
     private final DirectoryForces directories;
     private final WriterIdle idle;
+    private final ForcePause pause;
+    private final LogLevel level;
+    private final StaleBytes stale;
+    private final EntryPacker packer;
+    private final boolean documentPerEntry;
     private final ForceMeter meter = new ForceMeter();
 
     private final CRC32C crc = new CRC32C();
@@ -62,7 +69,7 @@ final class LogWriter implements Runnable {
 
     LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
               Progress progress, Journal journal, SegmentPreparer preparer, Disk disk, ZeroedAhead zeros,
-              LogLength length, DirectoryForces directories, Recovered recovered, WriterIdle idle) {
+              LogLength length, DirectoryForces directories, Recovered recovered, WriterIdle idle, LogLevel level) {
         this.identity = identity;
         this.runDirectory = runDirectory;
         this.segmentBytes = config.segmentBytes();
@@ -76,14 +83,20 @@ final class LogWriter implements Runnable {
         this.segments = recovered.segments();
         this.disk = disk;
         this.zeros = zeros;
+        this.stale = new StaleBytes(disk);
         this.active = switch (config.writer()) {
-            case MAPPED -> new SegmentByMapping(journal, disk, zeros, segmentBytes, maxRecordLength);
-            case CALLS -> new SegmentByCalls(disk, zeros);
+            case MAPPED -> new SegmentByMapping(journal, disk, zeros, stale, segmentBytes, maxRecordLength);
+            case CALLS -> new SegmentByCalls(disk, zeros, stale);
         };
         this.batch = new RecordBatch(journal, active);
         this.length = length;
         this.directories = directories;
         this.idle = idle;
+        this.pause = new ForcePause(progress,
+            identity.durability() == Durability.MEMORY_QUORUM ? config.forcePause().toNanos() : 0);
+        this.level = level;
+        this.packer = new EntryPacker(tail);
+        this.documentPerEntry = config.documentPerEntry();
         this.nextIndex = recovered.lastIndex() + 1;
         this.nextRecordSeq = recovered.lastRecordSeq() + 1;
         this.durableRecordSeq = recovered.lastRecordSeq();
@@ -93,6 +106,14 @@ final class LogWriter implements Runnable {
     /** The record sequence up to which everything is durable; for the thread that waited for this one to end. */
     long durableRecordSeq() {
         return durableRecordSeq;
+    }
+
+    ForcePause pause() {
+        return pause;
+    }
+
+    LogLevel level() {
+        return level;
     }
 
     /** Returns how long the forces have taken. Any thread. */
@@ -140,12 +161,18 @@ final class LogWriter implements Runnable {
 
     private void writeUntilClosed() throws IOException {
         while (!progress.poisoned()) {
+            final boolean isClosing = progress.closing(); // first: all that was handed over before it is seen below
             final long appended = progress.appended();
-            if (written != appended) {
-                writeBatch(appended);
+            if (level.isDue()) {
+                reachLevel();
+            } else if (written != appended) {
+                if (appended - written < BATCH_BYTES) {
+                    pause.await(written);
+                }
+                writeBatch(progress.appended());
                 force();
                 idle.worked();
-            } else if (progress.closing()) {
+            } else if (isClosing) {
                 return;
             } else {
                 idle.idle(appended);
@@ -153,14 +180,43 @@ final class LogWriter implements Runnable {
         }
     }
 
+    private void reachLevel() {
+        try {
+            level.reach();
+        } catch (StorageException e) { // which names the vote file
+            progress.poison(e.getMessage(), e);
+        }
+    }
+
     private void writeBatch(long appended) throws IOException {
         final long enough = written + BATCH_BYTES;
+        final boolean packs = level.isReached() && !documentPerEntry;
         while (written != appended && written < enough) {
             final int length = tail.recordLength(written);
-            if (length > 0) {
-                writeItem(length);
+            final long packed = packs && length > 0 ? packer.pack(written, appended) : written;
+            if (packed != written) {
+                writePacked(packed);
+            } else {
+                if (length > 0) {
+                    writeItem(length);
+                }
+                written = tail.next(written);
             }
-            written = tail.next(written);
+        }
+    }
+
+    /** Writes the record that holds the entries of the tail up to a position. */
+    private void writePacked(long end) throws IOException {
+        final int length = packer.length();
+        rollIfFull(length);
+        lastEntry = packer.lastEntry();
+        nextIndex = Records.entryIndex(tail.buffer(lastEntry), tail.record(lastEntry)) + 1;
+        seal(packer.record(), packer.bytes(), 0, length);
+        final long location = IndexMap.location(journal.segment(), batch.add(packer.bytes(), 0, length));
+        for (; written != end; written = tail.next(written)) {
+            if (tail.recordLength(written) > 0) {
+                tail.location(written, location);
+            }
         }
     }
 
@@ -244,9 +300,13 @@ final class LogWriter implements Runnable {
         final int length = sealOwn(SegmentHeaderEncoder.BLOCK_LENGTH);
         final int payload = batch.begin(ownRecord, length);
         segments.begin(journal.segment(), journal.file());
+        final boolean isReused = preparer.isReused(journal.segment());
         preparer.want(journal.segment() + 1);
         active.begin(journal.file(), payload, batch.position());
-        zeros.begin(journal.file(), batch.position());
+        stale.begin(journal.file(), isReused);
+        if (!isReused) {
+            zeros.begin(journal.file(), batch.position());
+        }
         directories.force(runDirectory);
         allIsDurable();
         return payload;
@@ -279,13 +339,14 @@ final class LogWriter implements Runnable {
         new CloseEncoder().wrapAndApplyHeader(ownRecord, 0, header).lastIndex(nextIndex - 1);
         batch.add(ownBytes, 0, sealOwn(CloseEncoder.BLOCK_LENGTH));
         force();
+        stale.forceZeros();
     }
 
     /** Lets go of the files, also when the log failed. */
     void release() {
         zeros.leave();
         try {
-            try {
+            try (stale) {
                 journal.close();
             } finally {
                 active.close();

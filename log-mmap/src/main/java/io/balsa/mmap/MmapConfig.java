@@ -1,7 +1,9 @@
 package io.balsa.mmap;
 
+import java.time.Duration;
 import java.util.Objects;
 
+import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,11 +16,19 @@ import org.jspecify.annotations.NullMarked;
  *                     two. An entry is at most an eighth of it. The log takes 1 MiB at first, and more under load
  * @param snapshotPace how fast snapshots are written beside the log
  * @param writer       how entries reach the files
+ * @param documentPerEntry whether each entry stays a Chronicle document of its own, for programs that tail that layout.
+ *                     By default a run of short entries shares one, which halves the bytes of small commands
+ * @param forcePause   the least time from the start of one force to the next under {@link Durability#MEMORY_QUORUM}: 0
+ *                     to 1 s, 5 ms by default. A power failure of all members loses that much more of what was
+ *                     acknowledged. Forced durability never pauses
  */
 @NullMarked
-public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace, Writer writer) {
+public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace, Writer writer,
+                         boolean documentPerEntry, Duration forcePause) {
     private static final int SMALLEST = 256 << 10;
     private static final int LARGEST = 1 << 30;
+    private static final Duration DEFAULT_PAUSE = Duration.ofMillis(5);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     /** How entries reach the files. Both ways write one format, so a node may switch at any start. */
     public enum Writer {
@@ -36,6 +46,14 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
         requireSize("tailBytes", tailBytes);
         Objects.requireNonNull(snapshotPace, "snapshotPace");
         Objects.requireNonNull(writer, "writer");
+        if (Objects.requireNonNull(forcePause, "forcePause").isNegative() || forcePause.compareTo(LONGEST_PAUSE) > 0) {
+            throw new IllegalArgumentException("forcePause: from 0 to 1 s, not " + forcePause);
+        }
+    }
+
+    /** With shared documents and the default pause. */
+    public MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace, Writer writer) {
+        this(segmentBytes, tailBytes, snapshotPace, writer, false, DEFAULT_PAUSE);
     }
 
     /** With the writer {@link Writer#MAPPED}. */
@@ -55,7 +73,17 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
 
     /** Returns the same settings with another writer. */
     public MmapConfig withWriter(Writer other) {
-        return new MmapConfig(segmentBytes, tailBytes, snapshotPace, other);
+        return new MmapConfig(segmentBytes, tailBytes, snapshotPace, other, documentPerEntry, forcePause);
+    }
+
+    /** Returns the same settings with or without a Chronicle document for each entry. */
+    public MmapConfig withDocumentPerEntry(boolean isPerEntry) {
+        return new MmapConfig(segmentBytes, tailBytes, snapshotPace, writer, isPerEntry, forcePause);
+    }
+
+    /** Returns the same settings with another pause between forces, which applies to durability in memory. */
+    public MmapConfig withForcePause(Duration pause) {
+        return new MmapConfig(segmentBytes, tailBytes, snapshotPace, writer, documentPerEntry, pause);
     }
 
     /** Returns how long a command may be in a log of these sizes, as {@link RaftLog#maxCommandLength()} says it. */

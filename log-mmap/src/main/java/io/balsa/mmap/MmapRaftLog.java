@@ -31,6 +31,8 @@ final class MmapRaftLog implements RaftLog {
     private static final int TRUNCATE_LENGTH = Records.HEADER + TruncateEncoder.BLOCK_LENGTH;
     private static final int COMPACTION_LENGTH = Records.HEADER + CompactionEncoder.BLOCK_LENGTH;
     private static final int RESET_LENGTH = Records.HEADER + ResetEncoder.BLOCK_LENGTH;
+    /** A pause between forces ends when one in so many bytes of the tail wait for it. */
+    private static final int FILLING_SHARE = 4;
 
     private final Tail tail;
     private final Progress progress;
@@ -39,6 +41,8 @@ final class MmapRaftLog implements RaftLog {
     private final SegmentPreparer preparer;
     private final EntryPlaces places;
     private final ColdReader coldReader;
+    private final LogLevel level;
+    private final ForcePause pause;
     private final SegmentTable segments;
     private final TermRuns recoveredTerms;
     private final RecoveredConfigurations recoveredConfigurations;
@@ -66,7 +70,9 @@ final class MmapRaftLog implements RaftLog {
     private long forcedIndex;
     private boolean hasRefused;
     private boolean inBatch;
-    private boolean owesWake;
+    /** How far the log thread was told that the tail reaches, and how far somebody waits for its force. */
+    private long published;
+    private long urgent;
     private boolean closed;
 
     MmapRaftLog(MmapConfig config, Recovered recovered, Tail tail, Progress progress, LogWriter writer,
@@ -76,6 +82,8 @@ final class MmapRaftLog implements RaftLog {
         this.writer = writer;
         this.preparer = preparer;
         this.coldReader = coldReader;
+        this.level = writer.level();
+        this.pause = writer.pause();
         this.segments = recovered.segments();
         this.recoveredTerms = recovered.terms();
         this.recoveredConfigurations = recovered.configurations();
@@ -142,6 +150,14 @@ final class MmapRaftLog implements RaftLog {
 
     @Override
     public Room roomFor(int bytes) {
+        final Room room = room(bytes);
+        if (room == Room.BUSY) {
+            forceSoon();
+        }
+        return room;
+    }
+
+    private Room room(int bytes) {
         refreshDurable();
         final long needed = (long) bytes + Tail.itemLength(Records.ENTRY_OVERHEAD);
         if (!growth.makeFit(needed, appended, durable)) {
@@ -179,10 +195,11 @@ final class MmapRaftLog implements RaftLog {
         places.add(index, start);
         lastIndex = index;
         terms.add(index, term);
+        publish(start);
         if (kind == CONFIGURATION && countsInMemory) {
             unforcedConfigurations.add(index);
+            forceSoon();
         }
-        publish(start);
         return index;
     }
 
@@ -239,6 +256,7 @@ final class MmapRaftLog implements RaftLog {
         tail.putCompaction(appended, start, baseIndex, baseTerm, lastIndex);
         publish(start);
         front.announce(start, appended, baseIndex, baseTerm, neededFrom);
+        forceSoon();
         return true;
     }
 
@@ -263,16 +281,34 @@ final class MmapRaftLog implements RaftLog {
         unreported = false;
         front.moveTo(index, term);
         front.announce(start, appended, index, term, LogFront.OWN_PLACE);
+        forceSoon();
     }
 
     private void publish(long start) {
         appended = tail.next(start);
-        progress.appended(appended);
-        if (inBatch) {
-            owesWake = true;
-        } else {
-            wakeWriter();
+        if (!inBatch) {
+            handOver();
         }
+    }
+
+    @Override
+    public void forceSoon() {
+        urgent = appended;
+        if (!inBatch) {
+            handOver();
+        }
+    }
+
+    @Override
+    public void onLevel(int committed) {
+        if (level.commit(committed)) {
+            LockSupport.unpark(writerThread);
+        }
+    }
+
+    @Override
+    public void expectBytes(long bytes) {
+        preparer.expectBytes(bytes);
     }
 
     @Override
@@ -283,9 +319,21 @@ final class MmapRaftLog implements RaftLog {
     @Override
     public void endBatch() {
         inBatch = false;
-        if (owesWake) {
-            owesWake = false;
+        handOver();
+    }
+
+    /** Gives the log thread what was appended, with one fence and one wake-up for all of it. */
+    private void handOver() {
+        if (published != appended) {
+            published = appended;
+            progress.appended(appended);
             wakeWriter();
+            if (appended - Math.max(durable, urgent) > tail.capacity() / FILLING_SHARE) {
+                urgent = appended;
+            }
+        }
+        if (pause.endBefore(urgent)) {
+            LockSupport.unpark(writerThread);
         }
     }
 
@@ -448,6 +496,7 @@ final class MmapRaftLog implements RaftLog {
             return;
         }
         closed = true;
+        endBatch();
         progress.close();
         LockSupport.unpark(writerThread);
         Threads.join(writerThread);

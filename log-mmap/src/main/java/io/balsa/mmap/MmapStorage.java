@@ -311,7 +311,7 @@ public final class MmapStorage implements Storage {
             disk.createDirectory(runDirectory);
             disk.forceDirectory(SegmentFiles.logDirectory(dir));
             return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
-                progress, length, logThread, disk);
+                progress, length, new LogLevel(votes), logThread, disk);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
             throw e;
@@ -329,8 +329,8 @@ public final class MmapStorage implements Storage {
     }
 
     private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
-                                     Recovered recovered, Progress progress, LogLength length, ThreadOptions logThread,
-                                     SpareSpace disk)
+                                     Recovered recovered, Progress progress, LogLength length, LogLevel level,
+                                     ThreadOptions logThread, SpareSpace disk)
         throws IOException {
         final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"));
         final int firstSegment = recovered.lastSegment() + 1;
@@ -338,8 +338,9 @@ public final class MmapStorage implements Storage {
         final DirectoryForces directories = new DirectoryForces(disk, progress);
         final ZeroedAhead zeros = new ZeroedAhead(disk, progress, config.segmentBytes(),
             disk.writesInPlace(runDirectory), System::nanoTime);
+        final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
         final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
-            zeros, length, directories, name + "-log-preparer");
+            zeros, length, directories, reuse, name + "-log-preparer");
         preparer.start(firstSegment);
         LogWriter writer = null;
         Journal journal = null;
@@ -347,9 +348,10 @@ public final class MmapStorage implements Storage {
             disk.keep(runDirectory);
             journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
             writer = new LogWriter(identity, runDirectory, config, MmapRaftLog.maxRecordLength(config), tail, progress,
-                journal, preparer, disk, zeros, length, directories, recovered, idle);
+                journal, preparer, disk, zeros, length, directories, recovered, idle, level);
             writer.begin();
-            final ColdReader coldReader = new ColdReader(recovered.indexMap(), recovered.segments()::file, disk);
+            final ColdReader coldReader =
+                new ColdReader(recovered.indexMap(), recovered.segments()::file, identity.storeId(), disk);
             final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, preparer,
                 coldReader, identity.durability(), name);
             log.start(logThread.factory());

@@ -21,6 +21,7 @@ import org.agrona.DirectBuffer;
  */
 final class ReadableMembers {
     private final Optional<Long> storeId;
+    private final RecordEntries entries = new RecordEntries();
     private Optional<Membership> newest = Optional.empty();
     /** The last entry that the snapshots say it of. */
     private long snapshotsIndex;
@@ -66,15 +67,20 @@ final class ReadableMembers {
             final DirectBuffer buffer = segment.buffer();
             final int record = segment.at(payload);
             final int end = payload + (int) Records.recordLength(buffer, record);
-            if (Records.isEntry(buffer, record) && RecordBodies.isWellFormed(buffer, record)
-                && Records.entryKind(buffer, record) == RaftLog.CONFIGURATION
-                && Records.entryIndex(buffer, record) > snapshotsIndex) {
-                // what was written later counts: where its index is lower, the one before was truncated
-                newest = Optional.of(Membership.decode(buffer, Records.commandOffset(record),
-                    Records.commandLength(buffer, record)));
+            if (RecordEntries.areIn(buffer, record) && RecordBodies.isWellFormed(buffer, record)) {
+                read(entries.wrap(buffer, record));
             }
             payload = segment.search(end, tag);
         }
+    }
+
+    private void read(RecordEntries entry) {
+        do {
+            if (entry.kind() == RaftLog.CONFIGURATION && entry.index() > snapshotsIndex) {
+                // what was written later counts: where its index is lower, the one before was truncated
+                newest = Optional.of(Membership.decode(entry.buffer(), entry.offset(), entry.length()));
+            }
+        } while (entry.next());
     }
 
     /** Returns what marks the records of this segment. Without a vote file only its first record can say so. */

@@ -56,6 +56,21 @@ class RealDisk implements Disk {
     }
 
     @Override
+    public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+        return linux && Journal.Library.mapPages(mapping, from, to);
+    }
+
+    @Override
+    public boolean isUnshared(Path file) throws IOException {
+        return linux && FileSpace.canAllocate() && FileSpace.isUnshared(file);
+    }
+
+    @Override
+    public void reallocate(Path file, long bytes) throws IOException {
+        FileSpace.reallocate(file, bytes, "xfs".equals(fileSystem(file.getParent())));
+    }
+
+    @Override
     public void giveBack(Path file, long from, long to) throws IOException {
         if (linux && FileSpace.canAllocate()) {
             FileSpace.giveBack(file, from, to);

@@ -2,6 +2,7 @@ package io.balsa.mmap;
 
 import io.balsa.mmap.record.CloseDecoder;
 import io.balsa.mmap.record.CompactionDecoder;
+import io.balsa.mmap.record.EntriesDecoder;
 import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
@@ -26,6 +27,8 @@ final class RecordBodies {
         final long body = Records.recordLength(buffer, record) - Records.HEADER;
         return switch (Records.templateId(buffer, record)) {
             case EntryDecoder.TEMPLATE_ID -> isEntry(buffer, record);
+            case EntriesDecoder.TEMPLATE_ID -> RecordEntries.isWellFormedRun(buffer, record)
+                && isPosition(Records.entryIndex(buffer, record), Records.entryTerm(buffer, record));
             case SegmentHeaderDecoder.TEMPLATE_ID -> body >= SegmentHeaderDecoder.BLOCK_LENGTH;
             case CloseDecoder.TEMPLATE_ID -> body >= CloseDecoder.BLOCK_LENGTH;
             case TruncateDecoder.TEMPLATE_ID -> body >= TruncateDecoder.BLOCK_LENGTH;

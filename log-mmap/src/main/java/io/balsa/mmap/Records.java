@@ -23,10 +23,12 @@ final class Records {
     /** A record of an entry without its command. */
     static final int ENTRY_OVERHEAD = HEADER + EntryEncoder.BLOCK_LENGTH + EntryEncoder.commandHeaderLength();
     /**
-     * The version in the header of an entry that is neither command nor no-op, and the newest that is read. All other
-     * records go on with the schema's: a program that knows no members in its log reads one that has none.
+     * The version in the header of an entry that is neither command nor no-op. Records that older programs
+     * can read go on with the schema's: a program that knows no members in its log reads one that has none.
      */
     static final int CONFIGURATION_VERSION = 3;
+    /** The version in the header of a record of several entries, and the newest that is read. */
+    static final int ENTRIES_VERSION = 4;
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int CRC = RecordHeaderDecoder.crc32cEncodingOffset();
@@ -101,6 +103,7 @@ final class Records {
         return templateId(buffer, record) == EntryDecoder.TEMPLATE_ID;
     }
 
+    /** Of the record's first entry: both forms begin with index and term. */
     static long entryIndex(DirectBuffer buffer, int record) {
         return buffer.getLong(record + INDEX, ORDER);
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.record.CloseDecoder;
 import io.balsa.mmap.record.CompactionDecoder;
+import io.balsa.mmap.record.EntriesDecoder;
 import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.ResetDecoder;
@@ -77,6 +78,7 @@ final class Recovery {
     private final Deque<Extent> extents = new ArrayDeque<>();
     private final Replay replay = new Replay();
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
+    private final RecordEntries entries = new RecordEntries();
     private final long startNanos = System.nanoTime();
     private long reportedNanos = startNanos;
     private long nextRecordSeq = 1;
@@ -265,8 +267,11 @@ final class Recovery {
         while (payload != SegmentView.NONE && nextRecordSeq < untilRecordSeq
             && view.isFramed(payload) && view.isRecord(payload)) {
             header.wrap(view.buffer(), view.at(payload));
-            checkReadable(payload);
-            if (header.storeTag() != (storeTag & 0xFFFF_FFFFL) || header.recordSeq() != nextRecordSeq
+            final boolean isOfSegment = (int) header.storeTag() == storeTag;
+            if (isOfSegment || atHeader) { // any other may be what a client stored in the file's former use
+                checkReadable(payload);
+            }
+            if (!isOfSegment || header.recordSeq() != nextRecordSeq
                 || atHeader != (header.templateId() == SegmentHeaderDecoder.TEMPLATE_ID)) {
                 return;
             }
@@ -294,10 +299,10 @@ final class Recovery {
     /** A sound record that is not ours to read is no damage, and must not be dropped as a torn one. */
     private void checkReadable(int payload) {
         if (header.schemaId() != RecordHeaderDecoder.SCHEMA_ID
-            || header.version() > Records.CONFIGURATION_VERSION) {
+            || header.version() > Records.ENTRIES_VERSION) {
             throw new LogCorruptException(view.file() + " at " + payload + ": record of schema " + header.schemaId()
                 + " version " + header.version() + ", this program reads schema " + RecordHeaderDecoder.SCHEMA_ID
-                + " up to version " + Records.CONFIGURATION_VERSION + "; start the program that wrote it");
+                + " up to version " + Records.ENTRIES_VERSION + "; start the program that wrote it");
         }
         requirePossible(RecordBodies.isWellFormed(view.buffer(), view.at(payload)), payload);
         if (header.templateId() == SegmentHeaderDecoder.TEMPLATE_ID) {
@@ -325,7 +330,12 @@ final class Recovery {
         final int record = view.at(payload);
         switch (header.templateId()) {
             case SegmentHeaderDecoder.TEMPLATE_ID -> replay.other();
-            case EntryDecoder.TEMPLATE_ID -> applyEntry(payload);
+            case EntryDecoder.TEMPLATE_ID, EntriesDecoder.TEMPLATE_ID -> {
+                entries.wrap(buffer, record);
+                do {
+                    applyEntry(payload);
+                } while (entries.next());
+            }
             case TruncateDecoder.TEMPLATE_ID -> {
                 requirePossible(Records.truncatedFrom(buffer, record) >= replay.firstIndex(), payload);
                 replay.truncation(Records.truncatedFrom(buffer, record));
@@ -348,18 +358,16 @@ final class Recovery {
     }
 
     private void applyEntry(int payload) {
-        final int record = view.at(payload);
-        final long index = Records.entryIndex(view.buffer(), record);
+        final long index = entries.index();
         if (index != replay.lastIndex() + 1) {
             throw new LogCorruptException("record " + nextRecordSeq + " in " + view.file() + " at " + payload
                 + ": entry " + index + " follows entry " + replay.lastIndex() + REBUILD);
         }
-        final long term = Records.entryTerm(view.buffer(), record);
+        final long term = entries.term();
         replay.entry(index, term, IndexMap.location(view.segment(), payload));
-        final byte kind = Records.entryKind(view.buffer(), record);
+        final byte kind = entries.kind();
         if (kind == RaftLog.CONFIGURATION) {
-            replay.configuration(index, term, view.buffer(), Records.commandOffset(record),
-                Records.commandLength(view.buffer(), record));
+            replay.configuration(index, term, view.buffer(), entries.offset(), entries.length());
         } else if (kind > RaftLog.SESSION) {
             throw new LogCorruptException(view.file() + " at " + payload + ": entry " + index + " of unknown kind "
                 + kind + "; start the program that wrote it");

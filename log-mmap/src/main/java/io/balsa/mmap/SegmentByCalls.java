@@ -17,14 +17,16 @@ import io.balsa.mmap.disk.Disk;
 final class SegmentByCalls implements ActiveSegment {
     private final Disk disk;
     private final ZeroedAhead zeros;
+    private final StaleBytes stale;
     private FileChannel channel;
     /** What is written here is durable when the call returns; null where a write may have to be done again. */
     private FileChannel forced;
     private boolean written;
 
-    SegmentByCalls(Disk disk, ZeroedAhead zeros) {
+    SegmentByCalls(Disk disk, ZeroedAhead zeros, StaleBytes stale) {
         this.disk = disk;
         this.zeros = zeros;
+        this.stale = stale;
     }
 
     @Override
@@ -44,7 +46,7 @@ final class SegmentByCalls implements ActiveSegment {
 
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {
-        zeros.reach(position + bytes.remaining());
+        reach(position + bytes.remaining());
         int at = position;
         while (bytes.hasRemaining()) {
             at += disk.write(channel, bytes, at);
@@ -62,11 +64,16 @@ final class SegmentByCalls implements ActiveSegment {
             }
             return;
         }
-        zeros.reach(position + bytes.remaining());
+        reach(position + bytes.remaining());
         int at = position;
         while (bytes.hasRemaining()) {
             at += disk.writeForced(forced, bytes, at);
         }
+    }
+
+    private void reach(int end) throws IOException {
+        zeros.reach(end);
+        stale.blankBehind(end);
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * both sides of the stores:
  * <ul>
  * <li>before, they fetch the pages from which the library computes where to write, so that it cannot compute a place
- * among the durable records;
+ * among the durable records. The advice that makes a page writable does that too, so only other pages are read;
  * <li>afterwards, they read the records back, so that a skipped store is never reported as durable.
  * </ul>
  * If any of this fails, the file is cut off behind the durable records. The next start would otherwise meet the page,
@@ -38,16 +38,16 @@ final class SegmentByMapping implements ActiveSegment {
     private static final int MANY_PAGES_BYTES = 2 * SegmentSpace.PAGE;
     /** From this length on, the pages are brought in by a call that writes zeros. */
     private static final int BULK_BYTES = 32 << 10;
-    private static final int ZERO_BYTES = 64 << 10;
+    private static final int PAGE = SegmentSpace.PAGE;
 
     private final Journal journal;
     private final Disk disk;
     private final ZeroedAhead zeros;
+    private final StaleBytes stale;
     private final int segmentBytes;
     private final int stepBytes;
     private final UnsafeBuffer frames = new UnsafeBuffer(0, 0);
     private final ByteBuffer found = ByteBuffer.allocateDirect(READ_BYTES);
-    private final ByteBuffer blank = ByteBuffer.allocateDirect(ZERO_BYTES);
     private FileChannel channel;
     /** Serves to force a range, and is never read or written: the library's own sync reports no errors. */
     private MappedByteBuffer mapped;
@@ -57,10 +57,12 @@ final class SegmentByMapping implements ActiveSegment {
     /** Whether records are on their way into the mapping and have yet to be read back. */
     private boolean storing;
 
-    SegmentByMapping(Journal journal, Disk disk, ZeroedAhead zeros, int segmentBytes, int maxRecordLength) {
+    SegmentByMapping(Journal journal, Disk disk, ZeroedAhead zeros, StaleBytes stale, int segmentBytes,
+                     int maxRecordLength) {
         this.journal = journal;
         this.disk = disk;
         this.zeros = zeros;
+        this.stale = stale;
         this.segmentBytes = segmentBytes;
         // The appender takes a record as a whole.
         this.stepBytes = Math.max(STEP_BYTES, SegmentSpace.footprint(maxRecordLength));
@@ -90,13 +92,14 @@ final class SegmentByMapping implements ActiveSegment {
         final int end = position + bytes.remaining();
         zeros.reach(end);
         storing = true;
-        if (end - position >= BULK_BYTES) {
-            zeroWholePages(position, end);
+        if (stale.arePresent()) {
+            stale.blankUpTo(end);
+        } else if (end - position >= BULK_BYTES) {
+            // A call takes many pages at once, where the mapping would take each by itself. The pages at the ends stay
+            // apart: later batches force them again, and the kernel writes what it has taken at once as a whole.
+            stale.zeroPages(channel, BitUtil.align(position, PAGE), end / PAGE * PAGE);
         }
-        journal.mapPages(0, WORD);
-        journal.mapPages(position, end + Long.BYTES); // the library clears so much behind a record
-        read(0, WORD);
-        read(lastWord, WORD);
+        fetchPages(position, end);
         append(bytes, position);
         requireStored(bytes, position);
         if (end - position >= MANY_PAGES_BYTES) {
@@ -106,18 +109,19 @@ final class SegmentByMapping implements ActiveSegment {
         storedTo = end;
     }
 
-    /**
-     * Brings the pages that a long batch fills into the page cache by a call, which takes many at once where the
-     * mapping would take each by itself. The pages at the ends stay apart: later batches force them again, and the
-     * kernel writes what it has taken at once as a whole.
-     */
-    private void zeroWholePages(int from, int to) throws IOException {
-        final int last = to / SegmentSpace.PAGE * SegmentSpace.PAGE;
-        for (int at = BitUtil.align(from, SegmentSpace.PAGE); at < last;) {
-            final int length = Math.min(ZERO_BYTES - at % ZERO_BYTES, last - at);
-            disk.zero(channel, blank.clear().limit(length), at);
-            at += length;
+    /** Brings in the pages that the library is about to touch, or fails where the disk does not give one. */
+    private void fetchPages(int position, int end) throws IOException {
+        if (!mapPages(0, WORD)) {
+            read(0, WORD);
         }
+        // The library clears 8 bytes behind a record.
+        if (!mapPages(position, end + Long.BYTES) || lastWord / PAGE != position / PAGE) {
+            read(lastWord, WORD);
+        }
+    }
+
+    private boolean mapPages(int from, int to) throws IOException {
+        return disk.mapPages(channel, journal.address(), from, to);
     }
 
     private void append(ByteBuffer bytes, int position) throws IOException {
@@ -168,7 +172,7 @@ final class SegmentByMapping implements ActiveSegment {
     @Override
     public void prepareEnd() throws IOException {
         storing = true;
-        journal.mapPages(storedTo, storedTo + WORD);
+        mapPages(storedTo, storedTo + WORD);
         read(storedTo, WORD);
         storing = false;
     }

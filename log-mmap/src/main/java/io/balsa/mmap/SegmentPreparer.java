@@ -19,7 +19,8 @@ import io.balsa.raft.spi.Threads;
  * again; a write to an allocated segment cannot run out of space, where a write to a sparse mapping kills with SIGBUS.
  *
  * <p>It also gives back what is not needed: segments before the log's front, the front of the oldest one, and the
- * unused end of those that are full. And it is the thread of {@link ZeroedAhead}, and makes {@link LogLength} durable.
+ * unused end of those that are full. Segments that {@link SegmentReuse} keeps stand ready in place of new ones.
+ * And it is the thread of {@link ZeroedAhead}, and makes {@link LogLength} durable.
  */
 final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
@@ -36,6 +37,7 @@ final class SegmentPreparer implements Runnable {
     private final ZeroedAhead zeros;
     private final LogLength length;
     private final DirectoryForces directories;
+    private final SegmentReuse reuse;
     private final Thread thread;
     private volatile Thread waiter;
     private volatile int wanted;
@@ -49,7 +51,7 @@ final class SegmentPreparer implements Runnable {
     private volatile boolean stopped;
 
     SegmentPreparer(Path runDirectory, int segmentBytes, Recovered recovered, SpareSpace disk, ZeroedAhead zeros,
-                    LogLength length, DirectoryForces directories, String threadName) {
+                    LogLength length, DirectoryForces directories, SegmentReuse reuse, String threadName) {
         this.runDirectory = runDirectory;
         this.segmentBytes = segmentBytes;
         this.segments = recovered.segments();
@@ -57,6 +59,7 @@ final class SegmentPreparer implements Runnable {
         this.zeros = zeros;
         this.length = length;
         this.directories = directories;
+        this.reuse = reuse;
         this.thread = new Thread(this, threadName);
         thread.setDaemon(true);
         zeros.preparer(thread);
@@ -81,6 +84,16 @@ final class SegmentPreparer implements Runnable {
     /** Whether {@code segment} is allocated and forced. */
     boolean isReady(int segment) {
         return prepared >= segment;
+    }
+
+    /** See {@link SegmentReuse#take}. */
+    boolean isReused(int segment) {
+        return reuse.take(segment);
+    }
+
+    /** See {@link SegmentReuse#expectBytes}. */
+    void expectBytes(long bytes) {
+        reuse.expectBytes(bytes);
     }
 
     /** Whether the segment after the one in use is allocated and forced. */
@@ -111,7 +124,7 @@ final class SegmentPreparer implements Runnable {
         long retryNanos = FIRST_RETRY_NANOS;
         while (!stopped && !directories.failed()) {
             final int segment = wanted;
-            final boolean failed = prepared < segment && !tryPrepare(segment);
+            final boolean failed = prepared < segment && !givesFrontBackFirst() && !tryPrepare(segment);
             final boolean spent = !disk.renew();
             // One at a time: a segment that is wanted meanwhile comes first. And a full disk gets space this way.
             final boolean tidied = !directories.failed() && tidy();
@@ -144,13 +157,17 @@ final class SegmentPreparer implements Runnable {
             refused = true;
             return false;
         }
+        standReady(segment);
+        return true;
+    }
+
+    private void standReady(int segment) {
         if (refused) {
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
         }
         prepared = segment;
         refused = false;
         LockSupport.unpark(waiter);
-        return true;
     }
 
     private void prepare(int segment) throws IOException {
@@ -189,11 +206,14 @@ final class SegmentPreparer implements Runnable {
     /** @return whether there was something to give back, and it is done */
     private boolean tidy() {
         try {
+            zeros.letGo();
             final long place = needed;
             final Optional<Map.Entry<Integer, Path>> oldest = segments.oldestBefore(IndexMap.segment(place));
             if (oldest.isPresent()) {
                 final int segment = oldest.get().getKey();
-                if (segments.end(segment) - freed(segment) > 2 * GIVE_BACK_STEP
+                if (isKeptWhole(segment, segmentBytes) && disk.isUnshared(oldest.get().getValue())) {
+                    reuse(segment, oldest.get().getValue());
+                } else if (segments.end(segment) - freed(segment) > 2 * GIVE_BACK_STEP
                     && Files.exists(oldest.get().getValue())) {
                     giveBackStep(segment, freed(segment) + GIVE_BACK_STEP);
                 } else {
@@ -202,7 +222,7 @@ final class SegmentPreparer implements Runnable {
             } else if (completeBefore < wanted - 1) {
                 cutOff(completeBefore);
                 completeBefore++;
-            } else if (givenBack != place && IndexMap.segment(place) < completeBefore) {
+            } else if (isFrontDue(place)) {
                 final int segment = IndexMap.segment(place);
                 giveBackStep(segment, Math.min(IndexMap.payload(place), freed(segment) + GIVE_BACK_STEP));
             } else {
@@ -216,6 +236,58 @@ final class SegmentPreparer implements Runnable {
             }
             removalFailed = true;
             return false;
+        }
+    }
+
+    /** Returns whether the front of the oldest segment that stays is to be given back, up to a place. */
+    private boolean isFrontDue(long place) throws IOException {
+        final int segment = IndexMap.segment(place);
+        return givenBack != place && segment < completeBefore && !isKeptWhole(segment, 0);
+    }
+
+    /** A front that was kept for its file's reuse goes before a new segment takes the log beyond its budget. */
+    private boolean givesFrontBackFirst() {
+        final long place = needed;
+        try {
+            return !removalFailed && reuse.appliesTo(IndexMap.segment(place))
+                && segments.oldestBefore(IndexMap.segment(place)).isEmpty() && isFrontDue(place);
+        } catch (IOException | RuntimeException | Error e) {
+            return false; // tidy() meets the same, and says so
+        }
+    }
+
+    /**
+     * Returns whether the oldest segment stays without a hole, to be reused.
+     *
+     * @param readyBytes what it takes once it stands ready; 0 while it is a part of the log
+     */
+    private boolean isKeptWhole(int segment, long readyBytes) throws IOException {
+        if (freed(segment) > 0 || !reuse.appliesTo(segment)) {
+            return false;
+        }
+        final int inUse = wanted - 1;
+        final long complete = segments.bytesBefore(inUse) - (readyBytes > 0 ? segments.bytesBefore(segment + 1) : 0);
+        // The next segment counts before it is allocated, unless this file is going to be it.
+        final int ahead = Math.max(prepared - inUse, readyBytes > 0 ? 0 : 1);
+        return reuse.keeps(segment, complete + (1L + ahead) * segmentBytes + readyBytes);
+    }
+
+    /** Takes the oldest segment out of the log as {@link #remove} does, and lets its file stand ready. */
+    private void reuse(int segment, Path file) throws IOException {
+        final int next = prepared + 1;
+        final Path renamed = SegmentFiles.preparedFile(runDirectory, next);
+        cutOff(segment);
+        disk.rename(file, renamed);
+        directories.force(runDirectory);
+        segments.remove(segment);
+        try {
+            if (reuse.prepare(renamed, next)) {
+                standReady(next);
+            }
+        } finally {
+            if (prepared != next) {
+                disk.delete(renamed);
+            }
         }
     }
 
@@ -273,16 +345,17 @@ final class SegmentPreparer implements Runnable {
         return Math.min(stepNanos, LONGEST_REST_NANOS);
     }
 
-    /** Ends the thread and gives the unused segment free. */
+    /** Ends the thread and gives the unused segments free. */
     void stop() {
         stopped = true;
         LockSupport.unpark(thread);
         Threads.join(thread);
-        final Path unused = SegmentFiles.preparedFile(runDirectory, prepared);
         try {
             zeros.close();
             length.close();
-            disk.delete(unused);
+            for (int unused = Math.min(wanted, prepared); unused <= prepared; unused++) {
+                disk.delete(SegmentFiles.preparedFile(runDirectory, unused));
+            }
             disk.release();
         } catch (IOException e) {
             warn("an unused segment cannot be deleted; the next start does it", e);

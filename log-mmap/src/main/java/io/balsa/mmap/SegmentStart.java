@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.record.CompactionDecoder;
+import io.balsa.mmap.record.EntriesDecoder;
 import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.ResetDecoder;
@@ -27,7 +28,8 @@ record SegmentStart(long recordSeq, int prevCrc, long nextIndex) {
             return Optional.empty();
         }
         return switch (Records.templateId(buffer, payload)) {
-            case EntryDecoder.TEMPLATE_ID -> at(buffer, payload, Records.entryIndex(buffer, payload));
+            case EntryDecoder.TEMPLATE_ID, EntriesDecoder.TEMPLATE_ID ->
+                at(buffer, payload, Records.entryIndex(buffer, payload));
             case CompactionDecoder.TEMPLATE_ID -> at(buffer, payload, Records.compactedLast(buffer, payload) + 1);
             case ResetDecoder.TEMPLATE_ID -> at(buffer, payload, Records.resetTo(buffer, payload) + 1);
             default -> Optional.empty();

@@ -66,6 +66,12 @@ final class SegmentTable {
         return segments.get(segment).end;
     }
 
+    /** Returns what the segments before this one take on the disk, when their unused ends are cut off. */
+    long bytesBefore(int segment) {
+        return segments.headMap(segment).values().stream().mapToLong(complete -> SegmentSpace.onDisk(complete.end))
+            .sum();
+    }
+
     /** The oldest segment, if it is older than this one. */
     Optional<Map.Entry<Integer, Path>> oldestBefore(int segment) {
         final Map.Entry<Integer, Segment> oldest = segments.firstEntry();

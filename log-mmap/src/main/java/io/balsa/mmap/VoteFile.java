@@ -34,19 +34,29 @@ import io.balsa.raft.spi.VoteStore;
  * stopped: a log that has fewer lost some. While it grows, {@link LogLength} notes that behind the slots.
  * {@code standing}: 0 follower, 1 voter, 2 rebuilding, 3 vote lost, 4 joining. {@code durability}: 0 forced, 1 memory
  * quorum; a program that knows only the first one takes this for a standing that it does not know.
+ *
+ * <p>{@code version} is 2 once the log may have the forms of {@link io.balsa.raft.spi.Levels#BATCHES}, and 1 before.
+ * The fields are the same. An older program reads this file first, and refuses the directory before it changes
+ * anything.
  */
 final class VoteFile implements VoteStore, AutoCloseable {
     static final int SLOT_DISTANCE = 4096;
     static final int SLOT_LENGTH = 80;
     private static final String NAME = "vote";
     private static final long MAGIC = 0x45544F56_41534C42L;
-    private static final int VERSION = 1;
+    private static final int FIRST_VERSION = 1;
+    private static final int BATCHES_VERSION = 2;
 
     /** What one slot says. */
     record Slot(long sequence, long currentTerm, int votedFor, Identity identity, long bootCounter,
-                long durableRecords) {
+                long durableRecords, boolean allowsBatches) {
+        Slot(long sequence, long currentTerm, int votedFor, Identity identity, long bootCounter, long durableRecords) {
+            this(sequence, currentTerm, votedFor, identity, bootCounter, durableRecords, false);
+        }
+
         Slot next(long newTerm, int newVotedFor, long newBootCounter, long newDurableRecords) {
-            return new Slot(sequence + 1, newTerm, newVotedFor, identity, newBootCounter, newDurableRecords);
+            return new Slot(sequence + 1, newTerm, newVotedFor, identity, newBootCounter, newDurableRecords,
+                allowsBatches);
         }
 
         /** A slot with other numbers is damaged, whatever its checksum says. */
@@ -56,7 +66,8 @@ final class VoteFile implements VoteStore, AutoCloseable {
 
         /** The same with another standing. */
         Slot with(Standing standing) {
-            return new Slot(sequence, currentTerm, votedFor, identity.with(standing), bootCounter, durableRecords);
+            return new Slot(sequence, currentTerm, votedFor, identity.with(standing), bootCounter, durableRecords,
+                allowsBatches);
         }
     }
 
@@ -184,13 +195,13 @@ final class VoteFile implements VoteStore, AutoCloseable {
     }
 
     @Override
-    public void persist(long currentTerm, int votedFor) {
+    public synchronized void persist(long currentTerm, int votedFor) {
         store(vote(currentTerm, votedFor));
     }
 
     /** In both slots: were the one before to stand beside it, damage to one would bring the voter back. */
     @Override
-    public void demote(long bootCounter) {
+    public synchronized void demote(long bootCounter) {
         final Slot now = slot;
         store(now.next(now.currentTerm, now.votedFor, Math.max(now.bootCounter, bootCounter), now.durableRecords)
             .with(Standing.VOTE_LOST));
@@ -199,7 +210,7 @@ final class VoteFile implements VoteStore, AutoCloseable {
     }
 
     @Override
-    public void promote(long currentTerm, int votedFor) {
+    public synchronized void promote(long currentTerm, int votedFor) {
         store(vote(currentTerm, votedFor).with(Standing.VOTER));
     }
 
@@ -252,6 +263,15 @@ final class VoteFile implements VoteStore, AutoCloseable {
         store(now.next(now.currentTerm, now.votedFor, now.bootCounter + 1, durableRecords));
     }
 
+    /** Shuts older programs out, in both slots. Called by the log thread, perhaps while another thread votes. */
+    synchronized void allowBatches() {
+        for (int slots = 0; slots < 2; slots++) {
+            final Slot now = slot;
+            store(new Slot(now.sequence + 1, now.currentTerm, now.votedFor, now.identity, now.bootCounter,
+                now.durableRecords, true));
+        }
+    }
+
     /** Notes at a clean stop how many records the log holds. */
     void noteDurableRecords(long durableRecords) {
         final Slot now = slot;
@@ -276,7 +296,8 @@ final class VoteFile implements VoteStore, AutoCloseable {
 
     private static void write(FileChannel channel, ByteBuffer buffer, Slot slot, Disk disk) throws IOException {
         buffer.clear();
-        buffer.putInt(0).putInt(VERSION).putLong(MAGIC).putLong(slot.sequence).putLong(slot.currentTerm)
+        buffer.putInt(0).putInt(slot.allowsBatches ? BATCHES_VERSION : FIRST_VERSION).putLong(MAGIC)
+            .putLong(slot.sequence).putLong(slot.currentTerm)
             .putInt(slot.votedFor).putInt(slot.identity.nodeId()).putLong(slot.identity.clusterId())
             .putLong(slot.identity.storeId()).putLong(slot.bootCounter).putLong(slot.durableRecords)
             .putInt(code(slot.identity.standing())).putInt(code(slot.identity.durability())).flip();
@@ -320,15 +341,16 @@ final class VoteFile implements VoteStore, AutoCloseable {
         if (buffer.getLong(8) != MAGIC || buffer.getInt(0) != crc(buffer)) {
             return Optional.empty();
         }
-        if (buffer.getInt(4) != VERSION) {
-            throw new LogCorruptException("vote file of version " + buffer.getInt(4) + ", this program reads version "
-                + VERSION + "; start the program that wrote it");
+        final int version = buffer.getInt(4);
+        if (version != FIRST_VERSION && version != BATCHES_VERSION) {
+            throw new LogCorruptException("vote file of version " + version + ", this program reads up to version "
+                + BATCHES_VERSION + "; start the program that wrote it");
         }
         final Identity identity =
             new Identity(buffer.getLong(40), buffer.getInt(36), buffer.getLong(48), standing(buffer.getInt(72)),
                 durability(buffer.getInt(76)));
         return Optional.of(new Slot(buffer.getLong(16), buffer.getLong(24), buffer.getInt(32), identity,
-            buffer.getLong(56), buffer.getLong(64))).filter(Slot::isInRange);
+            buffer.getLong(56), buffer.getLong(64), version == BATCHES_VERSION)).filter(Slot::isInRange);
     }
 
     private static int code(Standing standing) {

@@ -19,6 +19,11 @@ import org.jspecify.annotations.NullMarked;
 public record WriterChoice(Writer writer, String reason) {
     private static final Set<String> SAFE_TO_MAP = Set.of("ext4", "xfs", "tmpfs");
 
+    /** Returns whether a file that was allocated in a directory is known to be written in place, with its own space. */
+    static boolean reservesSpace(Path directory, Disk disk) throws IOException {
+        return disk.writesInPlace(directory) && SAFE_TO_MAP.contains(disk.fileSystem(directory));
+    }
+
     static WriterChoice of(Writer wanted, Path directory, Disk disk) throws IOException {
         if (wanted == Writer.CALLS) {
             return new WriterChoice(Writer.CALLS, "it is configured");

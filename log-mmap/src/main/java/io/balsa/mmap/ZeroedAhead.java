@@ -1,6 +1,5 @@
 package io.balsa.mmap;
 
-import io.balsa.mmap.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -9,6 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+
+import io.balsa.mmap.disk.Disk;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 
@@ -33,7 +34,7 @@ final class ZeroedAhead implements AutoCloseable {
     private static final int SMALLEST_SEGMENT = 4 * AHEAD;
     /** More than the library writes behind a record, or before the first one of a segment. */
     private static final int MARGIN = 64 << 10;
-    private static final double FASTEST_BYTES_A_NANO = (32 << 20) / 1e9;
+    private static final double FASTEST_BYTES_A_NANO = (8 << 20) / 1e9;
     private static final int NOTHING = Integer.MAX_VALUE;
     private static final int SPINS = 1_000;
     private static final long PARK_NS = 50_000;
@@ -134,6 +135,13 @@ final class ZeroedAhead implements AutoCloseable {
     boolean isDue() {
         final Segment segment = inUse;
         return segment != null && segment.zeroedTo < end && segment.reached >= segment.goOnAt && !progress.poisoned();
+    }
+
+    /** Closes the file of a segment that was left, so that it can be deleted or reused. */
+    void letGo() throws IOException {
+        if (opened != inUse) {
+            close();
+        }
     }
 
     /** The beginning of a segment that is not in use yet: its records are to find zeros from the first on. */

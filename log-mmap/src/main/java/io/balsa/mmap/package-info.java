@@ -20,7 +20,7 @@
  *    log/
  *      run-0000000007/               one directory per start, by boot counter: a Chronicle Queue of its own
  *        19700101-12LX.cq4           segment 12 (the queue's clock counts segments as hours)
- *        19700101-13LX.precreated    the next segment, allocated ahead, empty
+ *        19700101-13LX.precreated    a segment to come: allocated ahead, or freed by a compaction; its head is blank
  *        metadata.cq4t               the queue's own; means nothing to a later run
  *        spare                       space for votes on a full disk, where file systems copy on write
  *      run-0000000006/
@@ -48,6 +48,7 @@
  *  | lastIndex 8 |                                                                                4 close
  *  | baseIndex 8 | baseTerm 8 | lastIndex 8 |                                                     5 compaction
  *  | baseIndex 8 | baseTerm 8 |                                                                   6 reset
+ *  | firstIndex 8 | term 8 | block 2 | count 2 | count times: kind 1, length 2, command |         7 entries
  * </pre>
  *
  * <ul>
@@ -55,10 +56,16 @@
  * through all segments and runs, so a record can neither vanish nor come back unnoticed;</li>
  * <li>{@code durableSeq} is what was known to be forced when the record was written: it tells damage to durable data
  * from a torn tail, see {@link io.balsa.mmap.Recovery};</li>
- * <li>{@code storeTag} is derived from store and segment;</li>
- * <li>{@code version} is 3 for an entry that names the members of the group, and 2 for everything else: programs that
- * know no such entries refuse a log with any, and read all others.</li>
+ * <li>{@code storeTag} is derived from store and segment, so it also tells a record from those of a file's former
+ * use;</li>
+ * <li>{@code version} is 4 for a record of entries, 3 for a single entry that is neither command nor no-op, and 2 for
+ * everything else: a program refuses a log with a version that it does not know, and reads all others.</li>
  * </ul>
+ *
+ * <p>From {@link io.balsa.raft.spi.Levels#BATCHES} on, the log thread packs the entries of one term that it finds
+ * waiting into records of up to 16 KiB; a longer entry keeps a record of its own. Such a record never waits to fill, is
+ * never extended, and lies within one force and one segment. A truncation or a compaction may name any entry in it.
+ * {@code block} is always 1. The vote file takes version 2 first, which shuts older programs out.
  *
  * <p>{@link io.balsa.mmap.snapshot.SnapshotFormat} draws a snapshot. Its bytes are the same on every member.
  *
@@ -72,6 +79,11 @@
  * oldest on, and the pages at the front of the oldest that stays are punched out: it reads as zeros from its header to
  * the first record that is needed. A large segment is punched out in steps before it is deleted.
  *
+ * <p>From the same level on, {@link io.balsa.mmap.SegmentReuse} keeps a segment of the present run whole instead, while
+ * the log's files stay within what it grows to anyway. Once freed, the file is renamed, allocated in full and given a
+ * blank head, all durably. {@link io.balsa.mmap.StaleBytes} then keeps a zero word behind the last record. A power
+ * failure may leave old bytes there, which the next start cuts off.
+ *
  * <p>Two faults are undetectable: damage to records forced in the last second before a power failure, with nothing
  * written after them, looks like a batch that was never forced. Before that second, and after a crash of the process
  * alone, the vote file knows how long the log was. Damage to the newer slot of the vote file looks like a vote that was
@@ -81,7 +93,10 @@
  * <ul>
  * <li>Records go through the library's appender into its mapping, see {@link io.balsa.mmap.SegmentByMapping}. The
  * library's {@code sync()} reports no errors and misses earlier chunks, so the log forces the batch's pages itself.
- * <li>The pages that a long batch fills get zeros by a call first: the kernel then allocates many at once.
+ * <li>The pages that a long batch fills get zeros by a call first: the kernel then allocates many at once. In a reused
+ * file every new page does, since a store would read the old page from the disk.
+ * <li>A new segment gets {@link io.balsa.mmap.ZeroedAhead zeros ahead} only while the log grows slowly, where a force
+ * that changes metadata costs most and the bytes cost least.
  * <li>The kernel may write mapped pages early and in any order. Checksums and the chain make that a torn tail like any
  * other, and the place that the library notes in its first page is never used by a recovery.
  * <li>Where a mapped page may find no space, {@link io.balsa.mmap.WriterChoice} takes
@@ -111,6 +126,7 @@
  * <ul>
  * <li>Read a stopped node or a copy, from the start, and always {@code readOnly}: after a crash, another appender
  * cannot continue the queue.
+ * <li>A document holds one entry or a run of them; {@code MmapConfig.withDocumentPerEntry} keeps to the first form.
  * <li>The log also holds entries that never committed, and a later entry of the same index replaces an earlier one.
  * <li>A tailer verifies no checksum, and skips a segment whose front was compacted; {@code balsa log dump} handles
  * both.

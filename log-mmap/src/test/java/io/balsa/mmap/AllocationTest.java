@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The loop thread's side of the log makes no garbage, and the log thread next to none. */
 @ParameterizedClass
-@EnumSource(MmapConfig.Writer.class)
+@EnumSource(Form.class)
 class AllocationTest {
     private static final int LENGTH = 100;
     private static final int COUNT = 100_000;
 
     @Parameter
-    private MmapConfig.Writer writer;
+    private Form form;
     @TempDir
     private Path temp;
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[LENGTH]);
@@ -34,8 +34,8 @@ class AllocationTest {
 
     @Test
     void appendingPollingAndReadingAllocateNothing() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
-        final MmapConfig config = new MmapConfig(64 << 20, 4 << 20).withWriter(writer);
+        final Path dir = form.formatted(temp.resolve("node"));
+        final MmapConfig config = new MmapConfig(64 << 20, 4 << 20).withWriter(form.writer());
         try (MmapStorage storage = MmapStorage.open(dir, config, new PlainDisk())) {
             final RaftLog log = storage.log();
             final RaftLog.PersistedConsumer onPersisted = (index, term) -> persisted = index;

@@ -18,6 +18,7 @@ final class BadSector extends PlainDisk {
 
     private final Map<FileChannel, Path> open = new ConcurrentHashMap<>();
     private volatile Optional<Sector> bad = Optional.empty();
+    private volatile boolean knowsAdvice = true;
 
     /** From now on the sector is bad that holds this byte. */
     BadSector at(Path file, long position) {
@@ -32,10 +33,27 @@ final class BadSector extends PlainDisk {
         return channel;
     }
 
+    /** From now on the kernel is one that cannot make pages writable by advice. */
+    void knowNoAdvice() {
+        knowsAdvice = false;
+    }
+
+    @Override
+    public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+        if (knowsAdvice && within(channel, from, to - from).isPresent()) {
+            throw new IOException("Input/output error");
+        }
+        return knowsAdvice && super.mapPages(channel, mapping, from, to);
+    }
+
+    private Optional<Sector> within(FileChannel channel, long position, int length) {
+        return bad.filter(sector -> sector.file.equals(open.get(channel)) && position < sector.position + LENGTH
+            && position + length > sector.position);
+    }
+
     @Override
     public int read(FileChannel channel, ByteBuffer target, long position) throws IOException {
-        final Optional<Sector> here = bad.filter(sector -> sector.file.equals(open.get(channel))
-            && position < sector.position + LENGTH && position + target.remaining() > sector.position);
+        final Optional<Sector> here = within(channel, position, target.remaining());
         if (here.isEmpty()) {
             return super.read(channel, target, position);
         }

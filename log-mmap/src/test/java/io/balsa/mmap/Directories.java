@@ -122,6 +122,17 @@ final class Directories {
         }
     }
 
+    /** Appends such commands as one batch, and waits until it is durable. */
+    static void appendBatchDurably(RaftLog log, long term, int count, int length) {
+        await("room", () -> log.roomFor(count * Tail.itemLength(Records.ENTRY_OVERHEAD + length)) == RaftLog.Room.YES);
+        log.beginBatch();
+        for (int i = 0; i < count; i++) {
+            append(log, term, length);
+        }
+        log.endBatch();
+        awaitPersisted(log, log.lastIndex());
+    }
+
     static void append(RaftLog log, long term, int length) {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[Math.max(length, Long.BYTES)]);
         command.putLong(0, log.lastIndex() + 1);
@@ -169,8 +180,8 @@ final class Directories {
     /** The term of every entry, having checked that each command tells its index. */
     static List<Long> terms(RaftLog log) {
         final List<Long> terms = new ArrayList<>();
-        if (log.lastIndex() > 0) {
-            log.read(1, log.lastIndex(), (index, term, kind, buffer, offset, length) -> {
+        if (log.lastIndex() >= log.firstIndex()) {
+            log.read(log.firstIndex(), log.lastIndex(), (index, term, kind, buffer, offset, length) -> {
                 if (kind == RaftLog.COMMAND && buffer.getLong(offset) != index) {
                     throw new AssertionError("entry " + index + " holds the command of " + buffer.getLong(offset));
                 }

@@ -35,23 +35,23 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the log does when the disk fails, stalls, or is full. */
 @ParameterizedClass
-@EnumSource(MmapConfig.Writer.class)
+@EnumSource(Form.class)
 class DiskFaultTest {
     private static final Set<Integer> MEMBERS = Set.of(0, 1, 2);
 
     @Parameter
-    private MmapConfig.Writer writer;
+    private Form form;
     @TempDir
     private Path temp;
     private final StalledDisk disk = new StalledDisk();
 
     private MmapConfig small() {
-        return Directories.SMALL.withWriter(writer);
+        return Directories.SMALL.withWriter(form.writer());
     }
 
     @Test
     void afterAFailedForceNothingCountsAndNothingIsTriedAgain() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         final MmapStorage storage = MmapStorage.open(dir, small(), disk);
         final RaftLog log = storage.log();
         Directories.appendDurably(log, 1, 5, 100);
@@ -76,7 +76,7 @@ class DiskFaultTest {
 
     /** Leaves a sixth entry in the page cache that the disk does not hold, as ext4 does after a failed force. */
     private PowerCut withAFailedForce(Path dir) throws IOException {
-        Directories.formatted(dir);
+        form.formatted(dir);
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         final MmapStorage storage = MmapStorage.open(dir, small(), power);
         Directories.appendDurably(storage.log(), 1, 5, 100);
@@ -141,7 +141,7 @@ class DiskFaultTest {
 
     @Test
     void whatTheDiskCalledDoneBeforeAStartFailedToForceIsWrittenAnewAsWell() throws IOException {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         lyingTo(dir, power).close();
         power.lie(false);
@@ -159,7 +159,7 @@ class DiskFaultTest {
     @EnumSource
     @Tag("slow")
     void whatTheDiskCalledDoneBeforeAForceFailedIsWrittenAnewAsWell(Forced failing) throws IOException {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
         final MmapStorage storage = lyingTo(dir, power);
         power.lie(false);
@@ -223,7 +223,7 @@ class DiskFaultTest {
 
     @Test
     void aFailedVoteIsNotTriedAgainAndTheOldOneStays() throws IOException {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         final MmapStorage storage = MmapStorage.open(dir, small(), disk);
         storage.votes().persist(4, 1);
         Directories.awaitNextSegment(dir);
@@ -240,7 +240,7 @@ class DiskFaultTest {
 
     @Test
     void whileTheDiskStallsEntriesAreTakenReadAndNotReported() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
@@ -275,7 +275,7 @@ class DiskFaultTest {
     @Test
     @Tag("slow")
     void aFullDiskIsRefusedBeforeItIsHitAndLeavesRoomForANoOp() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         disk.full(false);
         try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
@@ -300,7 +300,7 @@ class DiskFaultTest {
     @Test
     @Tag("slow")
     void aFaultNobodyForesawIsRefusedAsAFullDiskIsAndPasses() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
@@ -314,7 +314,7 @@ class DiskFaultTest {
 
     @Test
     void whatIsWrittenIsForcedAlthoughWhatComesNextFindsNoSpace() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
@@ -331,7 +331,7 @@ class DiskFaultTest {
 
     @Test
     void aCloseWaitsForASegmentThatIsBeingAllocated() throws InterruptedException {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         final MmapStorage storage = MmapStorage.open(dir, small(), disk);
         final RaftLog log = storage.log();
         Directories.awaitNextSegment(dir);
@@ -378,8 +378,9 @@ class DiskFaultTest {
         return fit;
     }
 
+    /** Each opens a term, so none shares its record. */
     private static void appendNoOp(RaftLog log) {
-        log.append(2, RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
+        log.append(2 + log.lastIndex(), RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
     }
 
     @Test
@@ -388,7 +389,7 @@ class DiskFaultTest {
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=3m", "tmpfs", mount.toString()),
             "a small file system cannot be mounted here (needs root)");
         try {
-            final Path dir = Directories.formatted(mount.resolve("node"));
+            final Path dir = form.formatted(mount.resolve("node"));
             try (MmapStorage storage = MmapStorage.open(dir, small())) {
                 final Path ballast = mount.resolve("ballast");
                 fill(ballast);
@@ -419,8 +420,8 @@ class DiskFaultTest {
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", mount.toString()),
             "a small file system cannot be mounted here (needs root)");
         try {
-            final Path dir = Directories.formatted(mount.resolve("node"));
-            final Process child = ChildJvm.start(writer, ChildJvm.OnUnallocatedSegments.class, dir);
+            final Path dir = form.formatted(mount.resolve("node"));
+            final Process child = ChildJvm.start(form.writer(), ChildJvm.OnUnallocatedSegments.class, dir);
             final List<String> said;
             try (BufferedReader output = ChildJvm.output(child)) {
                 said = output.lines().toList();
@@ -448,7 +449,7 @@ class DiskFaultTest {
     @Test
     @Tag("slow")
     void aForceThatTakesTwoSecondsHoldsBackNothingButTheReport() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
@@ -479,7 +480,7 @@ class DiskFaultTest {
 
     @Test
     void aDirectoryThatCouldNotBeForcedIsNotForcedAgainAndTheLogIsOver() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+        final Path dir = form.formatted(temp.resolve("node"));
         final StepDisk steps = new StepDisk();
         final MmapStorage storage = MmapStorage.open(dir, small(), steps);
         final RaftLog log = storage.log();

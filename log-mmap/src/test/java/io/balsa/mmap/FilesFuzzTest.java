@@ -27,6 +27,7 @@ import io.balsa.raft.testkit.MemoryDir;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
 import io.balsa.raft.testkit.fuzz.Pieces;
 import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,23 @@ class FilesFuzzTest {
         fuzzer("segment", input -> input).run(samples.stream().map(FilesFuzzTest::segmentOf).toList(), 100);
     }
 
+    @Test
+    void recordsOfSeveralEntries() {
+        Directories.use(Form.MAPPED_BATCHES.formatted(dir), storage -> {
+            final RaftLog log = storage.log();
+            final byte[] members = LevelTwoDirectory.JOINT.encode();
+            log.beginBatch();
+            log.append(1, RaftLog.CONFIGURATION, new UnsafeBuffer(members), 0, members.length);
+            Directories.appendBatchDurably(log, 1, 4, 8);
+            log.truncateFrom(4);
+            Directories.appendBatchDurably(log, 2, 3, 8);
+            assertTrue(log.compact(2, 0));
+        });
+        final List<byte[]> records = timelessRecords(6);
+        fuzzer("runs", FilesFuzzTest::segmentOf)
+            .run(Stream.of(2, 4, 6).map(count -> Pieces.join(records.subList(0, count))).toList(), 300);
+    }
+
     private List<byte[]> recordsOfEveryKind() {
         Directories.use(Directories.formatted(dir), storage -> {
             final RaftLog log = storage.log();
@@ -62,9 +80,13 @@ class FilesFuzzTest {
             log.reset(9, 2);
             Directories.appendDurably(log, 3, 1, 8);
         });
+        return timelessRecords(10);
+    }
+
+    private List<byte[]> timelessRecords(int count) {
         Directories.loseNotesOfLength(dir);
         final List<byte[]> records = Directories.records(dir).stream().map(Directories::bytes).toList();
-        assertEquals(10, records.size());
+        assertEquals(count, records.size());
         for (int i = 0; i < records.size(); i++) { // what depends on when the disk was forced
             new RecordHeaderEncoder().wrap(new UnsafeBuffer(records.get(i)), 0).durableSeq(i).prevCrc(0).crc32c(0);
         }
@@ -112,16 +134,30 @@ class FilesFuzzTest {
         final Recovered log = Recovery.scan(dir, vote, RealDisk.REAL).recovered();
         assertTrue(log.firstIndex() >= 1 && log.firstIndex() <= log.lastIndex() + 1 && log.baseTerm() >= 0);
         if (log.firstIndex() <= log.lastIndex()) {
-            try (ColdReader reader = new ColdReader(log.indexMap(), segment -> file, RealDisk.REAL)) {
+            try (ColdReader reader = new ColdReader(log.indexMap(), segment -> file, Directories.IDENTITY.storeId(),
+                RealDisk.REAL)) {
                 reader.read(log.firstIndex(), log.lastIndex(), (index, term, kind, buffer, offset, length) -> {
-                    assertEquals(Records.recordLength(buffer, offset - Records.ENTRY_OVERHEAD),
-                        (long) Records.ENTRY_OVERHEAD + length, "the command ends with its record");
+                    assertTrue(liesInItsRecord(buffer, offset, length), "the command ends with or in its record");
                     assertTrue(term >= 0 && kind >= 0);
                     return true;
                 });
             }
         }
         return log.lastIndex() > 0;
+    }
+
+    /** Looks for the record before a command that holds it; that of a single entry ends with it. */
+    private static boolean liesInItsRecord(DirectBuffer buffer, int offset, int length) {
+        final int tag = Records.storeTag(Directories.IDENTITY.storeId(), 1);
+        for (int record = offset - RecordEntries.RUN_OVERHEAD; record >= 0; record--) {
+            if (Records.storedTag(buffer, record) == tag && RecordEntries.areIn(buffer, record)) {
+                final long rest = record + Records.recordLength(buffer, record) - offset - length;
+                if (rest == 0 || (rest > 0 && !Records.isEntry(buffer, record))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     @Test

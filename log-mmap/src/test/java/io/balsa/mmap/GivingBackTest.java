@@ -128,7 +128,7 @@ class GivingBackTest {
         @Override
         public void giveBack(Path file, long from, long to) throws IOException {
             super.giveBack(file, from, to);
-            final long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ends.size() == 1 ? 400 : 1_000);
+            final long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
             Directories.await("the step's end", () -> hasGrown && System.nanoTime() - endNanos > 0);
         }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A process that appends is killed (kill -9), again and again, on the same directory; the writers take turns. */
 class KillTest {
     private static final int ROUNDS = 5;
+    private static final int FIRST_ROUND_OF_BATCHES = 3;
 
     @TempDir
     private Path temp;
@@ -25,6 +26,9 @@ class KillTest {
         long durable = 0;
         for (int round = 1; round <= ROUNDS; round++) {
             final MmapConfig.Writer writer = round % 2 == 0 ? MmapConfig.Writer.MAPPED : MmapConfig.Writer.CALLS;
+            if (round == FIRST_ROUND_OF_BATCHES) {
+                Form.allowBatches(dir);
+            }
             final Process process = ChildJvm.start(writer, ChildJvm.Appender.class, dir);
             try (BufferedReader output = ChildJvm.output(process)) {
                 assertEquals("term " + round, output.readLine());

@@ -133,8 +133,8 @@ class LevelTwoTest {
 
     @Test
     void aRecordOfALaterVersionIsRefusedByName() {
-        change(VERSION, 4);
-        assertRefused("version 4, this program reads schema 702 up to version 3; start the program that wrote it");
+        change(VERSION, 5);
+        assertRefused("version 5, this program reads schema 702 up to version 4; start the program that wrote it");
     }
 
     @Test

@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 import io.balsa.mmap.StepDisk.Failed;
 import io.balsa.mmap.StepDisk.Failure;
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.MemoryDir;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The calls to the disk that a log, its votes and its recovery make fail once, each in a life of its own on real
@@ -153,6 +157,30 @@ class LogFaultTest {
     void aMappedLogThatGrowsIsCutOffAndCompacted() {
         growCutOffAndCompact(MmapConfig.Writer.MAPPED);
         assertFailed("map", "read");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void aLogThatReachesTheLevelOfBatchesAndReusesAFile(MmapConfig.Writer writer) {
+        failAtEveryCall(Directories.formatted(temp.resolve("former")), life -> {
+            final RaftLog log = life.open(writer).log();
+            life.awaitNextSegment();
+            log.expectBytes(1 << 20);
+            log.onLevel(Levels.BATCHES);
+            life.promised.appendBatchDurably(1, 8);
+            life.awaitNextSegment();
+            final Path oldest = Directories.segments(life.dir).getFirst();
+            life.promised.compact(log.lastIndex() - 5);
+            life.promised.await(() -> !Files.exists(oldest), "the oldest segment is gone");
+            for (int segment = 0; segment < 2; segment++) {
+                life.awaitNextSegment();
+                life.promised.appendBatchDurably(2, 6);
+            }
+            life.awaitNextSegment();
+            life.close();
+        }, (dir, disk) -> MmapStorage.open(dir, TINY, disk));
+        assertFailed("write", "force", "force directory", "rename", "reallocate", "truncate");
     }
 
     private void growCutOffAndCompact(MmapConfig.Writer writer) {

@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The memory-mapped log keeps the contract of a log whose entries count in memory. */
 @ParameterizedClass
-@EnumSource(MmapConfig.Writer.class)
+@EnumSource(Form.class)
 class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
     @Parameter
-    private MmapConfig.Writer writer;
+    private Form form;
     @TempDir
     private Path temp;
     private Path dir;
@@ -29,9 +29,9 @@ class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
     protected RaftLog open() {
         if (dir == null) {
             dir = temp.resolve("node");
-            MmapStorage.format(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
+            form.formatted(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
         }
-        opened.add(MmapStorage.open(dir, Directories.SMALL.withWriter(writer), disk));
+        opened.add(MmapStorage.open(dir, Directories.SMALL.withWriter(form.writer()), disk));
         return opened.getLast().log();
     }
 

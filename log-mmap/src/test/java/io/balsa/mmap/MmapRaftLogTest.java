@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The memory-mapped log keeps the contract of a log. */
 @ParameterizedClass
-@EnumSource(MmapConfig.Writer.class)
+@EnumSource(Form.class)
 class MmapRaftLogTest extends RaftLogCompactionContract {
     @Parameter
-    private MmapConfig.Writer writer;
+    private Form form;
     @TempDir
     private Path temp;
     private Path dir;
@@ -28,12 +28,12 @@ class MmapRaftLogTest extends RaftLogCompactionContract {
     @Override
     protected RaftLog open() {
         if (dir == null) {
-            dir = Directories.formatted(temp.resolve("node"));
+            dir = form.formatted(temp.resolve("node"));
         }
         if (storage != null) {
             storage.close();
         }
-        storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), disk);
+        storage = MmapStorage.open(dir, Directories.SMALL.withWriter(form.writer()), disk);
         return storage.log();
     }
 

@@ -44,6 +44,21 @@ class PlainDisk implements Disk {
     }
 
     @Override
+    public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+        return RealDisk.REAL.mapPages(channel, mapping, from, to);
+    }
+
+    @Override
+    public boolean isUnshared(Path file) throws IOException {
+        return RealDisk.REAL.isUnshared(file);
+    }
+
+    @Override
+    public void reallocate(Path file, long bytes) throws IOException {
+        RealDisk.REAL.reallocate(file, bytes);
+    }
+
+    @Override
     public void giveBack(Path file, long from, long to) throws IOException {
         RealDisk.REAL.giveBack(file, from, to);
     }

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.spi.Storage;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,6 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Storage;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Uses a node's storage and remembers what it promised, and what was asked of it without an answer. */
@@ -46,6 +47,14 @@ final class Promised {
         mayBeMissing = other.mayBeMissing;
     }
 
+    /** Returns the same promises, where all may be found that was asked of a later state. */
+    Promised withAllAskedOf(Promised later) {
+        final Promised wider = new Promised(this);
+        wider.everAppended.addAll(later.everAppended);
+        wider.mayBeMissing = later.mayBeMissing;
+        return wider;
+    }
+
     /** Goes on with a storage that was opened again. */
     void use(Storage opened) {
         storage = opened;
@@ -70,15 +79,28 @@ final class Promised {
     }
 
     void appendDurably(long term, int count) {
+        appendDurably(term, count, 1);
+    }
+
+    /** As {@link #appendDurably}, with a batch of short entries in place of each long one. */
+    void appendBatchDurably(long term, int count) {
+        appendDurably(term, count, 100);
+    }
+
+    private void appendDurably(long term, int count, int parts) {
         for (int i = 0; i < count; i++) {
-            await(() -> storage.log().roomFor(COMMAND) == RaftLog.Room.YES, "there is room");
-            final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND]);
-            final long index = storage.log().lastIndex() + 1;
-            command.putLong(0, index);
-            everAppended.add(Map.entry(index, term));
-            terms.put(index, term);
-            storage.log().append(term, RaftLog.COMMAND, command, 0, COMMAND);
-            await(() -> !durable.isEmpty() && durable.lastKey() >= index, "entry " + index + " is durable");
+            await(() -> storage.log().roomFor(COMMAND + (parts - 1) * 100) == RaftLog.Room.YES, "there is room");
+            final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND / parts]);
+            final long last = storage.log().lastIndex() + parts;
+            storage.log().beginBatch();
+            for (long index = last - parts + 1; index <= last; index++) {
+                command.putLong(0, index);
+                everAppended.add(Map.entry(index, term));
+                terms.put(index, term);
+                storage.log().append(term, RaftLog.COMMAND, command, 0, command.capacity());
+            }
+            storage.log().endBatch();
+            await(() -> !durable.isEmpty() && durable.lastKey() >= last, "entry " + last + " is durable");
         }
     }
 
@@ -128,8 +150,8 @@ final class Promised {
             found.put(index, term);
             return true;
         });
-        durable.tailMap(log.firstIndex(), true).forEach((index, term) ->
-            assertEquals(term, found.get(index), () -> when + " entry " + index + " was acknowledged"));
+        durable.tailMap(log.firstIndex(), true).forEach((index, term) -> assertEquals(term, found.get(index),
+            () -> when + " entry " + index + " was acknowledged"));
         found.forEach((index, term) -> assertTrue(everAppended.contains(Map.entry(index, term)),
             () -> when + " entry " + index + " of term " + term + " was never appended"));
         final Vote now = new Vote(after.votes().currentTerm(), after.votes().votedFor());

@@ -3,15 +3,16 @@ package io.balsa.mmap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.raft.spi.RaftLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+
+import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random appends, truncations, compactions, resets, reads, stops and crashes, beside a list that does the same. */
 class RandomLogTest {
@@ -22,6 +23,7 @@ class RandomLogTest {
     private Path temp;
     private Path dir;
     private final StalledDisk disk = new StalledDisk();
+    private MmapConfig config;
     private MmapStorage storage;
     private final List<MmapStorage> killed = new ArrayList<>();
     // null where entries are gone for good
@@ -32,15 +34,18 @@ class RandomLogTest {
     private long term = 1;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void theLogHoldsWhatTheListHolds(long seed) {
+    @CsvSource({"1, MAPPED", "2, MAPPED", "3, CALLS", "4, MAPPED_BATCHES", "5, MAPPED_BATCHES", "6, BATCHES_BY_CALLS"})
+    void theLogHoldsWhatTheListHolds(long seed, Form form) {
         final Random random = new Random(seed);
-        dir = Directories.formatted(temp.resolve("node"));
-        storage = MmapStorage.open(dir, Directories.SMALL, disk);
+        dir = form.formatted(temp.resolve("node"));
+        config = Directories.SMALL.withWriter(form.writer());
+        open();
         for (int step = 0; step < 2_500; step++) {
             final int choice = random.nextInt(1000);
-            if (choice < 800) {
+            if (choice < 780) {
                 append(random);
+            } else if (choice < 800) {
+                appendBatch(random);
             } else if (choice < 865) {
                 truncate(random);
             } else if (choice < 870) {
@@ -51,7 +56,7 @@ class RandomLogTest {
                 read(random);
             } else if (choice < 997) {
                 storage.close();
-                storage = MmapStorage.open(dir, Directories.SMALL, disk);
+                open();
                 assertHeld();
             } else {
                 crash();
@@ -62,6 +67,19 @@ class RandomLogTest {
         assertEquals(List.of(), LogVerify.verifyLog(dir));
     }
 
+    private void open() {
+        storage = MmapStorage.open(dir, config, disk);
+        storage.log().expectBytes(4 << 20);
+    }
+
+    private void appendBatch(Random random) {
+        storage.log().beginBatch();
+        for (int left = random.nextInt(200); left > 0 && storage.log().roomFor(200) == RaftLog.Room.YES; left--) {
+            append(random, random.nextInt(200));
+        }
+        storage.log().endBatch();
+    }
+
     private void append(Random random) {
         final int length = random.nextInt(20) == 0 ? random.nextInt(60_000) : random.nextInt(400);
         while (storage.log().roomFor(length) != RaftLog.Room.YES) {
@@ -70,6 +88,10 @@ class RandomLogTest {
         if (random.nextInt(10) == 0) {
             term++;
         }
+        append(random, length);
+    }
+
+    private void append(Random random, int length) {
         final byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         final UnsafeBuffer command = new UnsafeBuffer(bytes);
@@ -125,7 +147,7 @@ class RandomLogTest {
         poll();
         killed.add(storage);
         dir = Directories.asKilledNow(dir, temp.resolve("killed-" + killed.size()), disk);
-        storage = MmapStorage.open(dir, Directories.SMALL, disk);
+        open();
         final long last = storage.log().lastIndex();
         assertTrue(last >= persisted, () -> "durable to " + persisted + ", found " + last);
         // Beyond what was durable there may be an older suffix, whose truncation was not durable yet: begin from there.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The kernel writes a mapping back when it likes, and evicts pages that the disk may fail to give back. */
 class SegmentByMappingTest {
@@ -197,15 +197,47 @@ class SegmentByMappingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theLibraryIsKeptFromComputingAPlaceFromAnUnreadablePage(boolean firstPage) {
+    @CsvSource({"true, true, 10000", "true, false, 10000", "false, true, 10000", "false, false, 10000",
+        "false, true, 8", "false, false, 8"})
+    void theLibraryIsKeptFromComputingAPlaceFromAnUnreadablePage(boolean firstPage, boolean advice, int lastLength) {
         final BadSector disk = new BadSector();
-        final MmapStorage storage = withDurableEntries(disk);
+        if (!advice) {
+            disk.knowNoAdvice();
+        }
+        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk);
+        Directories.appendDurably(storage.log(), 1, DURABLE, lastLength);
+        Directories.awaitNextSegment(dir);
         final Place last = Directories.records(dir).getLast();
         disk.at(last.file(), firstPage ? 0 : last.payload() - SegmentView.WORD);
         failureOfTheNextEntry(storage);
         assertArrayEquals(new byte[64], Directories.bytes(new Place(last.file(), end(last), 64)), "nothing is stored");
         assertGoesOnWithTheDurableEntries(new PlainDisk());
+    }
+
+    @Test
+    void aShortCommandCostsOneReadWhereTheAdviceIsTaken() {
+        final AtomicInteger reads = new AtomicInteger();
+        final AtomicInteger untaken = new AtomicInteger();
+        final Disk disk = new PlainDisk() {
+            @Override
+            public int read(FileChannel channel, ByteBuffer target, long position) throws IOException {
+                reads.incrementAndGet();
+                return super.read(channel, target, position);
+            }
+
+            @Override
+            public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+                final boolean isTaken = super.mapPages(channel, mapping, from, to);
+                untaken.addAndGet(isTaken ? 0 : 1);
+                return isTaken;
+            }
+        };
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
+            reads.set(0);
+            Directories.appendDurably(storage.log(), 1, 20, 64);
+            assumeTrue(untaken.get() == 0, "this kernel knows no MADV_POPULATE_WRITE");
+            assertTrue(reads.get() >= 20 && reads.get() <= 21, () -> reads + " reads; one may be for a page's end");
+        }
     }
 
     @Test

@@ -192,6 +192,19 @@ final class StepDisk implements Disk {
     }
 
     @Override
+    public boolean isUnshared(Path file) throws IOException {
+        return base.isUnshared(file);
+    }
+
+    @Override
+    public void reallocate(Path file, long bytes) throws IOException {
+        step("reallocate", file, () -> {
+            base.reallocate(file, bytes);
+            return null;
+        });
+    }
+
+    @Override
     public FileChannel open(Path file, OpenOption... options) throws IOException {
         return step("open " + file.getFileName(), () -> {
             final FileChannel channel = base.open(file, options);

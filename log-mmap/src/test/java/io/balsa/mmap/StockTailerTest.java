@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
+import io.balsa.mmap.record.EntriesDecoder;
 import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.RecordHeaderDecoder;
+import io.balsa.raft.spi.Levels;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
@@ -47,6 +49,23 @@ class StockTailerTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void readsBothFormsInOneRun(MmapConfig.Writer writer) {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), new PlainDisk())) {
+            Directories.appendBatchDurably(storage.log(), 1, 10, 100);
+            storage.log().onLevel(Levels.BATCHES);
+            for (int batch = 0; batch < 30; batch++) {
+                Directories.appendBatchDurably(storage.log(), 1, 300, 100);
+                Directories.appendDurably(storage.log(), 1, 1, LENGTH);
+            }
+        }
+        final Map<Long, byte[]> commands = read(SegmentFiles.runDirectory(dir, 1));
+        assertEquals(LongStream.rangeClosed(1, 10 + 30 * 301).boxed().toList(), List.copyOf(commands.keySet()));
+        commands.forEach((index, command) -> assertEquals(index, new UnsafeBuffer(command).getLong(0)));
+    }
+
     /** The tailer would look for another word behind the end of the file, where its mapping has no page. */
     @Test
     void readsASegmentThatEndsWithAPage() throws IOException {
@@ -62,12 +81,14 @@ class StockTailerTest {
         assertEquals(List.of(1L), List.copyOf(read(SegmentFiles.runDirectory(dir, 1)).keySet()));
     }
 
-    private static Map<Long, byte[]> read(Path run) {
+    static Map<Long, byte[]> read(Path run) {
         Map<Long, byte[]> commands = new TreeMap<>();
         try (SingleChronicleQueue queue = ChronicleQueue.singleBuilder(run).readOnly(true)
             .rollCycle(SparseRollCycles.LARGE_HOURLY_XSPARSE).build(); ExcerptTailer tailer = queue.createTailer()) {
             for (int segment = queue.firstCycle(); segment <= queue.lastCycle(); segment++) {
-                tailer.moveToCycle(segment);
+                if (!tailer.moveToCycle(segment)) {
+                    continue; // compacted
+                }
                 long end = 0;
                 while (end + 4 < tailer.currentFile().length()) { // a full segment is cut off behind its last record
                     UnsafeBuffer record;
@@ -84,6 +105,14 @@ class StockTailerTest {
                         byte[] command = new byte[entry.commandLength()];
                         entry.getCommand(command, 0, command.length);
                         commands.put(entry.index(), command);
+                    } else if (header.templateId() == EntriesDecoder.TEMPLATE_ID) {
+                        EntriesDecoder entries = new EntriesDecoder().wrapAndApplyHeader(record, 0, header);
+                        long index = entries.firstIndex();
+                        for (EntriesDecoder.EntryDecoder entry : entries.entry()) {
+                            byte[] command = new byte[entry.commandLength()];
+                            entry.getCommand(command, 0, command.length);
+                            commands.put(index++, command);
+                        }
                     }
                 }
             }

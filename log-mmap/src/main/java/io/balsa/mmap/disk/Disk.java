@@ -43,6 +43,32 @@ public interface Disk {
         }
     }
 
+    /**
+     * Makes pages of a mapped file writable by a call, in place of a fault for each. A thread that waits for the disk
+     * in a fault holds up the garbage collector, and so all threads.
+     *
+     * @param mapping the address of the file's first byte
+     * @return false where the system has no such call, so that nothing is known of the pages
+     * @throws IOException where a store would fault
+     */
+    default boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+        return false;
+    }
+
+    /** Returns whether a file may be written over: it has one name only, and this process does not map it. */
+    default boolean isUnshared(Path file) throws IOException {
+        return false;
+    }
+
+    /**
+     * As {@link #preallocate}, for a file that keeps its blocks and their bytes. None of it is cached afterwards.
+     *
+     * @throws IOException where the file cannot have all that space for itself
+     */
+    default void reallocate(Path file, long bytes) throws IOException {
+        throw new IOException(file + ": cannot be allocated again on this disk");
+    }
+
     /** Makes {@code file} occupy {@code bytes} bytes, so that writing to them cannot fail for lack of space. */
     void preallocate(Path file, long bytes) throws IOException;
 

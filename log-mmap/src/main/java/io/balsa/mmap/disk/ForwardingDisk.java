@@ -32,6 +32,21 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+        return disk.mapPages(channel, mapping, from, to);
+    }
+
+    @Override
+    public boolean isUnshared(Path file) throws IOException {
+        return disk.isUnshared(file);
+    }
+
+    @Override
+    public void reallocate(Path file, long bytes) throws IOException {
+        disk.reallocate(file, bytes);
+    }
+
+    @Override
     public void preallocate(Path file, long bytes) throws IOException {
         disk.preallocate(file, bytes);
     }
