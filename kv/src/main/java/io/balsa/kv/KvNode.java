@@ -216,15 +216,22 @@ public final class KvNode implements AutoCloseable {
      * @param logSegment    bytes of one file of the log, allocated ahead: 16 MiB to 1 GiB, a power of two
      * @param stallTimeout  see {@link RaftConfig#diskStallTimeout()}
      * @param logWriter     how entries reach the files of the log
+     * @param forcePause    see {@link MmapConfig#forcePause()}
      */
     public record DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout,
-                          MmapConfig.Writer logWriter) {
+                          MmapConfig.Writer logWriter, Duration forcePause) {
         /** An entry is at most an eighth of a segment. */
         private static final int SMALLEST_SEGMENT = 16 << 20;
 
         public DiskUse {
             Options.require(logSegment >= SMALLEST_SEGMENT,
                 "logSegment: at least " + SMALLEST_SEGMENT + " bytes, not " + logSegment);
+        }
+
+        /** With the default pause. */
+        public DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout,
+                       MmapConfig.Writer logWriter) {
+            this(snapshotEvery, keepLog, logSegment, stallTimeout, logWriter, MmapConfig.defaults().forcePause());
         }
 
         /** With the default writer. */

@@ -51,7 +51,7 @@ final class NodeParts {
             .joining(options.joining())
             .rebuild(options.rebuild())
             .log(new MmapConfig(options.disk().logSegment(), MmapConfig.defaults().tailBytes())
-                .withWriter(options.disk().logWriter()))
+                .withWriter(options.disk().logWriter()).withForcePause(options.disk().forcePause()))
             .raft(raft -> raft
                 .electionTimeout(options.electionTimeout())
                 .heartbeatInterval(options.heartbeatInterval())

@@ -34,6 +34,11 @@ final class DiskOptions {
         description = "a leader whose own disk made nothing durable for this long steps down (default: 5s)")
     private Duration diskStallTimeout;
 
+    @Option(names = "--force-pause", paramLabel = "TIME",
+        description = "with --durability memory-quorum, the least time between two forces of the log: 0ms to 1s "
+            + "(default: 5ms)")
+    private Duration forcePause;
+
     @Mixin
     private final LogWriterOption logWriter = new LogWriterOption();
 
@@ -42,11 +47,14 @@ final class DiskOptions {
             || Long.bitCount(logSegment) != 1)) {
             throw new UsageException("--log-segment must be a power of two from 16MiB to 1GiB, such as 64MiB");
         }
+        if (forcePause != null && forcePause.compareTo(Duration.ofSeconds(1)) > 0) {
+            throw new UsageException("--force-pause must be from 0ms to 1s, such as 5ms");
+        }
         return new DiskUse(snapshotEvery == null ? defaults.snapshotEvery() : snapshotEvery,
             keepLog == null ? defaults.keepLog() : keepLog,
             logSegment == null ? defaults.logSegment() : logSegment.intValue(),
             diskStallTimeout == null ? defaults.stallTimeout() : diskStallTimeout,
-            logWriter.given().orElse(defaults.logWriter()));
+            logWriter.given().orElse(defaults.logWriter()), forcePause == null ? defaults.forcePause() : forcePause);
     }
 
     /** The same options for another process. */
@@ -57,6 +65,9 @@ final class DiskOptions {
         addSize(arguments, "--log-segment", logSegment);
         if (diskStallTimeout != null) {
             arguments.addAll(List.of("--disk-stall-timeout", diskStallTimeout.toMillis() + "ms"));
+        }
+        if (forcePause != null) {
+            arguments.addAll(List.of("--force-pause", forcePause.toMillis() + "ms"));
         }
         logWriter.given().ifPresent(writer -> arguments.addAll(List.of("--log-writer", ConstantName.of(writer))));
         return arguments;

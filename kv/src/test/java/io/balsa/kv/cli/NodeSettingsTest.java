@@ -50,6 +50,13 @@ final class NodeSettingsTest {
     }
 
     @Test
+    void thePauseBetweenForcesIsASettingWithABound() throws IOException {
+        assertTrue(print(0, REQUIRED).replaceAll(" +", " ").contains("force-pause = 5ms # default"));
+        assertTrue(print(0, REQUIRED + "force-pause = 0ms").replaceAll(" +", " ").contains("force-pause = 0ms # "));
+        assertTrue(print(2, REQUIRED, "--force-pause", "2s").contains("--force-pause must be from 0ms to 1s"));
+    }
+
+    @Test
     void theLogWriterIsASetting() throws IOException {
         assertTrue(print(0, REQUIRED).replaceAll(" +", " ").contains("log-writer = mapped # default"));
         assertTrue(print(0, REQUIRED + "log-writer = calls").replaceAll(" +", " ").contains("log-writer = calls # "));
