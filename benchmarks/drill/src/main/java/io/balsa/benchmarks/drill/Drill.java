@@ -23,7 +23,6 @@ import picocli.CommandLine;
 /** Prepares a drill, runs it in a process of its own, and removes all but its page and logs, however it ends. */
 public final class Drill {
     static final Path ROOT = Path.of(System.getProperty("drill.root", ".")).toAbsolutePath();
-    static final String FORMER_COMMIT = "98f7ee6";
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int NO_HISTORY = 69;
@@ -61,14 +60,17 @@ public final class Drill {
         if (Clocks.library().isEmpty()) {
             leaveOut(faults, Set.of(Fault.CLOCK), "install libfaketime, or name it in BALSA_FAKETIME");
         }
-        if (faults.contains(Fault.UPGRADE) && !buildFormerVersion()) {
-            leaveOut(faults, Set.of(Fault.UPGRADE), "this checkout lacks commit " + FORMER_COMMIT);
+        if (faults.contains(Fault.UPGRADE) && !build(options.former)) {
+            leaveOut(faults, Set.of(Fault.UPGRADE), "this checkout lacks commit " + options.former);
         }
         if (faults.isEmpty() && !options.steady) {
             throw new IllegalArgumentException("none of the faults is possible here");
         }
 
-        rehearse();
+        rehearse(ROOT);
+        if (faults.contains(Fault.UPGRADE)) {
+            rehearse(options.former.root());
+        }
         final Path dir = Files.createTempDirectory(Files.createDirectories(out), "seed-" + options.seed + "-");
         final Path buffers = Files.createTempDirectory(AeronConfig.defaultDirectoryBase(), "balsa-drill-");
         final CompletableFuture<Process> run = new CompletableFuture<>();
@@ -100,13 +102,6 @@ public final class Drill {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /** Returns the folder of the former version, which {@code .ci/run} uses too. */
-    static Path formerVersion() {
-        final String cache = System.getenv().getOrDefault("XDG_CACHE_HOME",
-            System.getenv().getOrDefault("HOME", "/tmp") + "/.cache");
-        return Path.of(cache, "balsa", "versions", FORMER_COMMIT);
-    }
-
     private static void leaveOut(Set<Fault> faults, Set<Fault> impossible, String why) {
         final List<Fault> lost = faults.stream().filter(impossible::contains).toList();
         if (faults.removeAll(lost)) {
@@ -115,20 +110,20 @@ public final class Drill {
     }
 
     /** Returns false if the checkout lacks the commit. A second drill waits for the build of the first. */
-    private static boolean buildFormerVersion() throws IOException, InterruptedException {
-        final Path dir = Files.createDirectories(formerVersion());
+    private static boolean build(FormerVersion former) throws IOException, InterruptedException {
+        final Path dir = Files.createDirectories(former.folder());
         if (Files.notExists(dir.resolve("built"))) {
-            System.out.println("first use: building " + FORMER_COMMIT + " in " + dir + ", for a minute or more");
+            System.out.println("first use: building " + former + " in " + dir + ", for a minute or more");
         }
         try (FileChannel lock = FileChannel.open(dir.resolve("drill.lock"),
             StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
             final ProcessBuilder build = new ProcessBuilder(ROOT.resolve(".ci/formats/build-version").toString(),
-                FORMER_COMMIT, dir.toString()).inheritIO();
+                former.commit(), dir.toString()).inheritIO();
             build.environment().put("JAVA_HOME", System.getProperty("java.home"));
             final int status = build.start().waitFor();
             if (status != 0 && status != NO_HISTORY) {
-                throw new IOException("the build of " + FORMER_COMMIT + " failed; see " + dir.resolve("build.log"));
+                throw new IOException("the build of " + former + " failed; see " + dir.resolve("build.log"));
             }
             return status == 0;
         }
@@ -138,8 +133,8 @@ public final class Drill {
      * Lets the launcher note a node's classes, as it does before the first node of each build. That would otherwise
      * lengthen the first fault. The command line is refused afterwards, so no node starts.
      */
-    private static void rehearse() throws IOException, InterruptedException {
-        final ProcessBuilder launcher = new ProcessBuilder(ROOT.resolve("kv/bin/balsa").toString(), "node", "--id",
+    private static void rehearse(Path root) throws IOException, InterruptedException {
+        final ProcessBuilder launcher = new ProcessBuilder(root.resolve("kv/bin/balsa").toString(), "node", "--id",
             "none").redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         launcher.environment().keySet().removeIf(variable -> variable.startsWith("BALSA_"));
         launcher.environment().put("BALSA_JAVA", javaExecutable());

@@ -79,7 +79,7 @@ final class Faults {
     void upgrade(StoreProgram store) throws IOException, InterruptedException {
         for (Node node : group.members()) {
             final Journal.Incident incident =
-                journal.begin(group.name(), Fault.UPGRADE, node + " from " + Drill.FORMER_COMMIT);
+                journal.begin(group.name(), Fault.UPGRADE, node + " from " + store.former());
             node.stop();
             store.outdated().remove(node);
             group.heal();

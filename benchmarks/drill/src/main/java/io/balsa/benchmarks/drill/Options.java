@@ -5,7 +5,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,6 +30,10 @@ final class Options {
         description = "inject only these: ${COMPLETION-CANDIDATES}")
     Set<Fault> faults;
 
+    @Option(names = "--upgrade-from", paramLabel = "COMMIT", converter = CommitName.class,
+        description = "the version that founds the store: 98f7ee6 or fcb8a450 (default: ${DEFAULT-VALUE})")
+    FormerVersion former = FormerVersion.ALL.getLast();
+
     @Option(names = "--plant", paramLabel = "BUG",
         description = "plant a bug that the drill must find: lost, doubled or stale")
     Bug bug = Bug.NONE;
@@ -49,9 +52,21 @@ final class Options {
     static final class FaultName implements CommandLine.ITypeConverter<Fault> {
         @Override
         public Fault convert(String name) {
-            return Stream.of(Fault.values()).filter(fault -> fault.toString().equals(name)).findFirst().orElseThrow(
-                () -> new CommandLine.TypeConversionException(name + " is none of " + List.of(Fault.values())));
+            return named(name, List.of(Fault.values()));
         }
+    }
+
+    /** Reads a former version by its commit. */
+    static final class CommitName implements CommandLine.ITypeConverter<FormerVersion> {
+        @Override
+        public FormerVersion convert(String name) {
+            return named(name, FormerVersion.ALL);
+        }
+    }
+
+    private static <T> T named(String name, List<T> all) {
+        return all.stream().filter(one -> one.toString().equals(name)).findFirst()
+            .orElseThrow(() -> new CommandLine.TypeConversionException(name + " is none of " + all));
     }
 
     /** Parses the arguments, or throws an {@link IllegalArgumentException} of one line. */

@@ -26,7 +26,6 @@ public final class Run {
     private static final int SAMPLES = 240;
     /** A leak shows sooner under more operations; under faults, the restarts need the processors. */
     private static final int STEADY_PACE = 4;
-    private static final int FORMER_LEVEL = 2;
     /** Nodes that restart often would spend most of their time in the optimising compiler. */
     private static final List<String> UNDER_FAULTS =
         List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1");
@@ -52,7 +51,7 @@ public final class Run {
         final List<String> jvmOptions = options.steady ? Resources.probeOptions(work, sampleEvery) : UNDER_FAULTS;
         final List<Site.Place> first = site.places().subList(0, Site.PLACES / 2);
         final List<Site.Place> second = site.places().subList(Site.PLACES / 2, Site.PLACES);
-        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), jvmOptions);
+        storeProgram = new StoreProgram(first, work.resolve("cluster.key"), jvmOptions, options.former);
         serviceProgram = new ServiceProgram(second, work.resolve("client.key"), jvmOptions, options.bug);
         store = new Group("store", storeProgram, site, first, journal);
         service = new Group("service", serviceProgram, site, second, journal);
@@ -110,7 +109,7 @@ public final class Run {
         final Random seeds = new Random(options.seed);
         final Loops clients = new Loops(journal, broken::countDown);
         final Load load = new Load(store, service, serviceProgram.client(), journal, clients);
-        load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasNewestLevel);
+        load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasMonotonicTime);
         journal.note("the load begins");
 
         final Loops lanes = new Loops(journal, broken::countDown);
@@ -148,7 +147,7 @@ public final class Run {
         service.start();
         store.heal();
         service.heal();
-        store.awaitLevel(faults.contains(Fault.UPGRADE) ? FORMER_LEVEL : Levels.newest());
+        store.awaitLevel(faults.contains(Fault.UPGRADE) ? options.former.level() : Levels.newest());
         service.awaitLevel(Levels.newest());
     }
 
@@ -162,7 +161,7 @@ public final class Run {
             });
         }
         startFaultsOf(store, lanes, new Random(seeds.nextLong()));
-        startFaultsOfLink(lanes, new Random(seeds.nextLong())); // the former version has no congestion control
+        startFaultsOfLink(lanes, new Random(seeds.nextLong())); // 98f7ee6 has no congestion control
     }
 
     private void startFaultsOf(Group group, Loops lanes, Random random) {

@@ -24,18 +24,20 @@ final class StoreProgram implements Program {
     private final List<String> addresses;
     private final List<String> jvmOptions;
     private final Path keyFile;
+    private final FormerVersion former;
     private final KvGroup group;
     private final KvClient padding;
     private final Set<Node> outdated = ConcurrentHashMap.newKeySet();
     private volatile String clusterId = "";
-    private volatile boolean hasNewestLevel;
+    private volatile boolean hasMonotonicTime;
 
-    StoreProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions) {
+    StoreProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions, FormerVersion former) {
         final ClusterKey key = ClusterKey.generate(); // administration from another host needs it
         key.write(keyFile);
         this.keyFile = keyFile;
         this.addresses = places.stream().map(Site.Place::clientAddress).toList();
         this.jvmOptions = jvmOptions;
+        this.former = former;
         this.group = KvGroup.of(addresses, TIMEOUT, Credentials.NONE.withClusterKey(key));
         this.padding = KvClient.connect(addresses, TIMEOUT);
     }
@@ -45,14 +47,18 @@ final class StoreProgram implements Program {
         return outdated;
     }
 
-    /** Returns whether some member has shown the newest level. */
-    boolean hasNewestLevel() {
-        return hasNewestLevel;
+    FormerVersion former() {
+        return former;
+    }
+
+    /** Returns whether some member has shown a level at which lifetimes count monotonic time. */
+    boolean hasMonotonicTime() {
+        return hasMonotonicTime;
     }
 
     @Override
     public List<String> command(Node node, Start start, List<Node> members) {
-        final Path root = outdated.contains(node) ? Drill.formerVersion().resolve("source") : Drill.ROOT;
+        final Path root = outdated.contains(node) ? former.root() : Drill.ROOT;
         final Site.Place place = node.place();
         final List<String> command = new ArrayList<>(List.of("env", "BALSA_JAVA=" + Drill.javaExecutable(),
             "BALSA_OPTS=-XX:+PerfDisableSharedMem " + String.join(" ", jvmOptions),
@@ -81,8 +87,8 @@ final class StoreProgram implements Program {
         if (clusterId.isEmpty()) {
             clusterId = status.get("clusterId").getAsString();
         }
-        if (level == Levels.newest()) {
-            hasNewestLevel = true;
+        if (level >= Levels.MONOTONIC_TIME) {
+            hasMonotonicTime = true;
         }
         return new Status(status.get("role").getAsString().equalsIgnoreCase("leader"),
             status.get("standing").getAsString().equals("voter"), level, status.get("commitIndex").getAsLong(),

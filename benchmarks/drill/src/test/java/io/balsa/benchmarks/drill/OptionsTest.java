@@ -25,9 +25,15 @@ final class OptionsTest {
         assertEquals(Set.of(), parse("--steady").wanted());
     }
 
+    @Test
+    void theUpgradeBeginsAtTheLastFormerVersionUnlessAnotherIsNamed() {
+        assertEquals(new FormerVersion("fcb8a450", 5), parse("--seed 1").former);
+        assertEquals(new FormerVersion("98f7ee6", 2), parse("--upgrade-from 98f7ee6").former);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--minutes 0", "--minutes NaN", "--minutes 1e9", "--seed x", "--faults fire", "--plant x",
-        "--steady --faults kill", "--wrong"})
+        "--steady --faults kill", "--upgrade-from main", "--wrong"})
     void aMistakeIsRefusedInOneLine(String arguments) {
         final String refusal = assertThrows(IllegalArgumentException.class, () -> parse(arguments)).getMessage();
         assertEquals(1, refusal.lines().count());
