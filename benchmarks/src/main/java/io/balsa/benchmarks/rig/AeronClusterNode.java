@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.SocketException;
@@ -16,6 +17,7 @@ import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
@@ -54,6 +56,8 @@ final class AeronClusterNode implements Closeable {
 
     private final ClusteredMediaDriver driver;
     private final ClusteredServiceContainer container;
+    /** Where the recording of the log begins. */
+    private long startPosition;
 
     AeronClusterNode(int id, Setting setting, Layout layout) {
         final int syncLevel = setting.forced() ? 1 : 0;
@@ -105,8 +109,28 @@ final class AeronClusterNode implements Closeable {
             .clusteredService(new Service())
             .idleStrategySupplier(AeronClusterNode::idle));
         // Only the leader's toggle takes the request, and all members follow it at one place in the log.
-        SnapshotRequests.follow(id, setting,
-            () -> ClusterControl.ToggleState.SNAPSHOT.toggle(consensus.controlToggleCounter()));
+        SnapshotRequests.follow(id, setting, () -> {
+            if (setting.trims()) {
+                purge(consensus.clusterDir(), ownArchive);
+            }
+            ClusterControl.ToggleState.SNAPSHOT.toggle(consensus.controlToggleCounter());
+        });
+    }
+
+    /** Deletes the log's segments before the newest snapshot, which Aeron Cluster leaves to its operator. */
+    private void purge(File clusterDir, AeronArchive.Context ownArchive) {
+        try (RecordingLog recordings = new RecordingLog(clusterDir, false)) {
+            final RecordingLog.Entry snapshot = recordings.getLatestSnapshot(ConsensusModule.Configuration.SERVICE_ID);
+            final long position = snapshot == null ? startPosition
+                : AeronArchive.segmentFileBasePosition(startPosition, snapshot.logPosition, TERM_BYTES,
+                    LOG_SEGMENT_BYTES);
+            if (position > startPosition) {
+                try (AeronArchive archive = AeronArchive.connect(ownArchive.clone())) {
+                    archive.purgeSegments(recordings.findLastTermRecordingId(), position);
+                }
+                startPosition = position;
+            }
+        }
     }
 
     /** Describes the media driver of a node or of the client. */

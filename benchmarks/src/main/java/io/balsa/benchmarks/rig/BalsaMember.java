@@ -20,6 +20,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 
@@ -27,6 +28,8 @@ import org.agrona.DirectBuffer;
 final class BalsaMember implements Member {
     /** Protects nothing: the node processes of a measurement only need the same one. */
     static final String KEY_OF_ZEROS = "A".repeat(43) + "=";
+    /** A trimmed log keeps this much, so that a follower that lags still gets entries, and writes them. */
+    static final int KEPT_BYTES = 16 << 20;
 
     private static final long CLUSTER = 0x2161;
 
@@ -58,6 +61,8 @@ final class BalsaMember implements Member {
                 }
                 if (setting.snapshots()) {
                     raft.keepLogBytes(0);
+                } else if (setting.trims()) {
+                    raft.keepLogBytes(KEPT_BYTES);
                 }
             })
             .network(network -> {
@@ -70,7 +75,12 @@ final class BalsaMember implements Member {
 
     @Override
     public boolean leads() {
-        return node.status().role() == Role.LEADER;
+        return leadsAtNewestLevel(node);
+    }
+
+    /** Holds the caller back until the group has risen, since a lower level stores other formats. */
+    static boolean leadsAtNewestLevel(RaftNode<?> node) {
+        return node.status().role() == Role.LEADER && node.leadership().level() == Levels.newest();
     }
 
     @Override

@@ -26,6 +26,7 @@ final class Calls {
         final String call = switch (system) {
             case BALSA, SEALED, CALLS -> read ? "RaftNode.offerRead" : "RaftNode.offer";
             case TYPED -> "TypedNode.submit on virtual threads";
+            case STREAM -> "CommandStream.submitAsync of a TypedNode";
             case CLIENT -> "CommandStream.submitAsync of a BalsaClient";
             case RATISCLIENT -> "RaftClient.async().send";
             case JGROUPS -> read ? "RaftHandle.getAsync" : "RaftHandle.setAsync";

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.balsa.client.BalsaClient;
@@ -39,16 +40,21 @@ final class ClientSubject implements Subject {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // it never completes exceptionally
     public boolean propose(int slot, Command command) {
-        stream.submitAsync(command.bytes(), ClientNode.TIMEOUT).thenAccept(outcome -> {
+        tell(answers, slot, stream.submitAsync(command.bytes(), ClientNode.TIMEOUT));
+        return true;
+    }
+
+    /** Passes on what becomes of a command of a stream. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it never completes exceptionally
+    static void tell(Answers answers, int slot, CompletableFuture<SubmitOutcome<Long>> submitted) {
+        submitted.thenAccept(outcome -> {
             if (outcome instanceof SubmitOutcome.Applied<Long>) {
                 answers.done(slot);
             } else {
                 answers.failed(slot, outcome.toString());
             }
         });
-        return true;
     }
 
     @Override

@@ -22,6 +22,7 @@ enum Contender {
     TCP("one TCP stream", "from host to host, without a disk; its small write is the round trip; hosts only"),
     BALSA("Balsa", "shipped defaults (memory: durability MEMORY_QUORUM, the force follows)"),
     TYPED("Balsa, typed submit", "as Balsa, with records as commands and each exactly once, as in the README"),
+    STREAM("Balsa, typed stream", "as typed submit, through one ordered stream that one thread calls"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
     CLIENT("Balsa, remote stream", "as Balsa, with sessions; one ordered stream of a BalsaClient, sealed with a client "
@@ -68,7 +69,7 @@ enum Contender {
     }
 
     boolean isBalsa() {
-        return this == BALSA || this == TYPED || this == SEALED || this == CALLS;
+        return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS;
     }
 
     /** Tells whether it is Balsa's store under another load than SET at the leader. */
@@ -91,12 +92,18 @@ enum Contender {
     }
 
     boolean hasReads() {
-        return !isFloor() && this != TYPED && this != AERON && this != CLIENT && this != RATISCLIENT;
+        return !isFloor() && this != TYPED && this != STREAM && this != AERON && this != CLIENT
+            && this != RATISCLIENT;
     }
 
     /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
     boolean confirmsReads() {
         return this != RATIS && this != JGROUPS;
+    }
+
+    /** Returns how many nodes store each write. */
+    int nodes() {
+        return this == REDIS ? 1 : Subject.NODES;
     }
 
     /** Whether it answers a PING. */
@@ -133,7 +140,7 @@ enum Contender {
             case REDIS, FOLLOWER, COUNTER, SCRIPT -> layout == Layout.SOCKETS && forced;
             case BALSA -> layout != Layout.SOCKETS || forced;
             case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
-            case TYPED, JGROUPS, AERON, RATIS -> layout == Layout.JVM || layout == Layout.PROCESSES;
+            case TYPED, STREAM, JGROUPS, AERON, RATIS -> layout == Layout.JVM || layout == Layout.PROCESSES;
         };
     }
 
@@ -175,7 +182,7 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, TYPED, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
+            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
             case CLIENT -> new ClientSubject(nodes);
             case RATISCLIENT -> new RatisClientSubject(nodes);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
@@ -195,7 +202,7 @@ enum Contender {
     Member member(int id, Setting setting, Answers answers) throws Exception {
         return switch (this) {
             case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED, MmapConfig.defaults());
-            case TYPED -> new TypedMember(id, setting, answers);
+            case TYPED, STREAM -> new TypedMember(id, setting, answers, this == STREAM);
             case CALLS ->
                 new BalsaMember(id, setting, answers, false, MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS));
             case JGROUPS -> new JgroupsMember(id, setting, answers);
@@ -212,8 +219,8 @@ enum Contender {
             case CLIENT -> new ClientNode(id, setting);
             case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
-            case BALSA, TYPED, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES,
-                MAPPED, UDP, TCP ->
+            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT,
+                FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

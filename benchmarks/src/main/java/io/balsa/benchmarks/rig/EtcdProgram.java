@@ -2,9 +2,13 @@ package io.balsa.benchmarks.rig;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** The program etcd, where it is installed, and how its nodes are started. */
 final class EtcdProgram {
+    /** About a second of writes on two cores: etcd has no request for a snapshot of its log. */
+    static final int TRIM_ENTRIES = 10_000;
+
     private EtcdProgram() {
     }
 
@@ -24,6 +28,10 @@ final class EtcdProgram {
             "--quota-backend-bytes", "8589934592"));
         if (setting.shortTimeouts()) {
             command.addAll(List.of("--heartbeat-interval", "30", "--election-timeout", "150"));
+        }
+        if (setting.trims()) {
+            command.addAll(List.of("--snapshot-count", String.valueOf(TRIM_ENTRIES), "--max-wals", "1",
+                "--auto-compaction-retention", TimeUnit.NANOSECONDS.toMillis(setting.trimNs()) + "ms"));
         }
         return command;
     }

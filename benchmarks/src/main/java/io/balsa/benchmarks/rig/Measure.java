@@ -3,10 +3,12 @@ package io.balsa.benchmarks.rig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
@@ -19,6 +21,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
+import io.balsa.mmap.MmapConfig;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -32,6 +35,10 @@ final class Measure {
     private static final int WARM_WIDTH = 64;
     /** A further size runs mostly the code that the first has warmed. */
     private static final int LATER_WARM_UPS_SHORTER = 3;
+    /** After so many segments of the default size, Balsa's log has freed some, and begun others since. */
+    private static final int AGEING_SEGMENTS = 5;
+    private static final int AGEING_COMMAND_BYTES = 1024;
+    private static final long LONGEST_AGEING_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Contender contender;
     private final Plan plan;
@@ -50,7 +57,8 @@ final class Measure {
         Logger.getLogger("").setLevel(Level.SEVERE); // of libraries
         final Plan plan = Plan.parse(Arrays.asList(args).subList(2, args.length));
         final boolean kill = plan.kills() > 0;
-        final Setting setting = new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(), kill, false);
+        final Setting setting =
+            new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(), kill, false, plan.trimNs());
         final Measure measure = new Measure(plan.systems().getFirst(), plan, setting);
         int status = 0;
         try {
@@ -98,9 +106,21 @@ final class Measure {
         final Subject subject = contender.subject(plan.layout(), setting);
         final Caller caller = new Caller(subject);
         start(subject, caller);
+        if (setting.trims()) {
+            SnapshotRequests.make(setting, setting.trimNs());
+            age(subject, caller);
+        }
         for (int bytes : plan.sizes()) {
             writes(subject, caller, bytes);
         }
+        SnapshotRequests.withdraw(setting);
+        if (!plan.writesOnly()) {
+            afterWrites(subject, caller);
+        }
+        closeWithin(subject, 5);
+    }
+
+    private void afterWrites(Subject subject, Caller caller) throws Exception {
         final boolean sockets = plan.layout() == Layout.SOCKETS;
         if ((plan.reads() || sockets) && contender.hasReads()) {
             warmAndMeasure(subject, caller, Cell.Kind.READ, subject::read);
@@ -111,20 +131,39 @@ final class Measure {
         if (sockets) {
             idle(subject);
         }
-        closeWithin(subject, 5);
+    }
+
+    /** Takes the log through several segments. Short commands would need longer for that than a warm-up lasts. */
+    private void age(Subject subject, Caller caller) throws Exception {
+        final IntFunction<Load> closed = closedWrites(subject, caller, Command.all(AGEING_COMMAND_BYTES));
+        final int widest = Math.max(WARM_WIDTH, Collections.max(plan.outstanding()));
+        final long untilNs = System.nanoTime() + LONGEST_AGEING_NS;
+        long left = (long) AGEING_SEGMENTS * MmapConfig.defaults().segmentBytes();
+        // The load widens step by step, since a cold leader that is flooded can miss its heartbeats.
+        for (int width = 1; left > 0 && System.nanoTime() - untilNs < 0; width = Math.min(2 * width, widest)) {
+            left -= closed.apply(width).run(SETTLE_NS).getTotalCount() * AGEING_COMMAND_BYTES;
+        }
+        if (left > 0) {
+            System.err.printf(Locale.ROOT, "rig: %s is %d MiB short of an aged log after a minute, so its figures may "
+                + "be those of a young one%n", contender, left >> 20);
+        }
+    }
+
+    private static IntFunction<Load> closedWrites(Subject subject, Caller caller, Command[] commands) {
+        final Caller.Operation write = caller.writes(commands);
+        return width -> subject.blockingWrite()
+            .<Load>map(blocking -> new BlockingCallers(blocking, List.of(commands), width))
+            .orElse(ns -> caller.closedLoop(write, width, ns));
     }
 
     private void writes(Subject subject, Caller caller, int bytes) throws Exception {
         final Command[] commands = Command.all(bytes);
-        final Caller.Operation write = caller.writes(commands);
-        final IntFunction<Load> closed = width -> subject.blockingWrite()
-            .<Load>map(blocking -> new BlockingCallers(blocking, List.of(commands), width))
-            .orElse(ns -> caller.closedLoop(write, width, ns));
+        final IntFunction<Load> closed = closedWrites(subject, caller, commands);
         final boolean first = bytes == plan.sizes().getFirst();
         warmUp(closed, subject.writesAtLeader(bytes), first ? 1 : LATER_WARM_UPS_SHORTER);
         closedLoops(subject, Cell.Kind.WRITE, bytes, closed);
         if (first) {
-            openLoops(subject, caller, write);
+            openLoops(subject, caller, caller.writes(commands));
         }
     }
 
@@ -140,8 +179,11 @@ final class Measure {
             final long otherNs = subject.otherCpuNs();
             final Timeline timeline = new Timeline(System.nanoTime() + Timeline.LEAD_NS, rate, plan.rateNs());
             final int unsent = caller.openLoop(write, timeline);
-            SnapshotRequests.withdraw(setting);
-            print(openLoopCell(rate, timeline, unsent, before, subject.otherCpuNs() - otherNs).with(warmed));
+            if (plan.snapshotNs() > 0) {
+                SnapshotRequests.withdraw(setting);
+            }
+            print(openLoopCell(rate, timeline, unsent, before, subject.otherCpuNs() - otherNs).with(warmed)
+                .with(trimmed()));
         }
     }
 
@@ -200,14 +242,27 @@ final class Measure {
     private void measure(Subject subject, Cell.Kind kind, int bytes, int amount, Load load) throws Exception {
         load.run(SETTLE_NS);
         subject.restartStages();
+        final Device device = Device.under(setting.dir());
+        final OptionalLong writtenBytes = device.writtenBytes();
         final Machine before = Machine.now();
         final long otherNs = subject.otherCpuNs();
         final Histogram latencies = load.run(plan.measureNs());
         final Machine after = Machine.now();
         final Cell cell = Cell.of(Cell.circumstances(contender, plan, kind, bytes, amount), latencies, before, after,
-            subject.otherCpuNs() - otherNs).with(subject.stages()).with(warmed);
+            subject.otherCpuNs() - otherNs)
+            .with(device.figureSince(writtenBytes, contender.nodes(), latencies.getTotalCount()))
+            .with(subject.stages()).with(warmed).with(kind == Cell.Kind.WRITE ? trimmed() : Map.of());
         final Optional<Load> atLeader = subject.writesAtLeader(bytes);
         print(kind == Cell.Kind.WRITE && amount == 1 && atLeader.isPresent() ? beside(cell, atLeader.get()) : cell);
+    }
+
+    /** Returns the figure that marks a cell whose logs were trimmed. */
+    private Map<String, Double> trimmed() {
+        if (!setting.trims()) {
+            return Map.of();
+        }
+        SnapshotRequests.requireServed(setting);
+        return Map.of(Trimming.FIGURE, setting.trimNs() / 1e9);
     }
 
     /** Adds the latency of a caller in the leader. It is taken at once, since a disk's speed drifts within a run. */

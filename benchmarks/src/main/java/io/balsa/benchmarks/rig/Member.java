@@ -37,7 +37,7 @@ interface Member extends AutoCloseable {
         throw new UnsupportedOperationException("not measured between hosts");
     }
 
-    /** Takes a snapshot under load, see {@link SnapshotRequests}; a system that takes enough by itself does nothing. */
+    /** Takes a snapshot under load, see {@link SnapshotRequests}; where {@link Setting#trims}, also drops the log. */
     default void snapshot() throws Exception {
     }
 

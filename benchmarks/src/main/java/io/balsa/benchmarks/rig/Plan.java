@@ -23,6 +23,7 @@ import io.balsa.benchmarks.hosts.Link;
  * @param durable     true: every commit forced to disk on a majority; false: in the memory of a majority
  * @param rates       open loop, operations a second
  * @param reads       whether linearizable reads are measured as well
+ * @param writesOnly  whether reads, PING and idle time are left out, also at the sockets
  * @param kills       how often the leader is killed; 0: never
  * @param killed      the systems whose leaders are killed, of those that are measured
  * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
@@ -32,6 +33,7 @@ import io.balsa.benchmarks.hosts.Link;
  * @param measureNs   how long each figure is measured
  * @param rateNs      how long each open loop is measured
  * @param snapshotNs  the time between the snapshots of a node in an open loop; 0: none are asked for
+ * @param trimNs      the same for all writes, with the log dropped behind each snapshot; 0: the logs may grow
  * @param from        the files of earlier runs, which are reported together instead of measuring
  * @param dir         where the nodes' data goes
  * @param out         where the results go: this with an ending
@@ -39,14 +41,16 @@ import io.balsa.benchmarks.hosts.Link;
  * @param hosts       the options of the layout hosts
  */
 record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
-            List<Boolean> durable, List<Integer> rates, boolean reads, int kills, List<Contender> killed,
-            int repeats, int rounds, long warmNs, long warmCapNs, long measureNs, long rateNs, long snapshotNs,
-            List<Path> from, Path dir, Path out, List<String> jvmOptions, HostsPlan hosts) {
+            List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
+            List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs, long rateNs,
+            long snapshotNs, long trimNs, List<Path> from, Path dir, Path out, List<String> jvmOptions,
+            HostsPlan hosts) {
     static final String USAGE = """
         rig [--quick | --full] [--systems a,b] [--outstanding 1,64] [--size 64,1024] [--layout jvm,processes,sockets]
             [--durability forced,memory] [--rates 1000,20000] [--reads yes|no] [--kills N] [--repeats N]
             [--warmup SECONDS] [--warmup-cap SECONDS] [--seconds SECONDS] [--dir DIR] [--out PATH] [--jvm "OPTIONS"]
             [--rounds N] [--rate-seconds SECONDS] [--snapshots SECONDS] [--from A.json,B.json] [--killed a,b]
+            [--trim SECONDS] [--writes-only]
         rig --clients ...
         rig --layout hosts [--link lan,zones,regions20,regions80,narrow,lossy,100mbit+20ms+1%+256kib]
             [--systems tcp,sealed,balsa,etcd,sofajraft] [--measures small,large,pipelined,down,snapshot]
@@ -63,6 +67,8 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 parser.full();
             } else if (name.equals("--clients")) {
                 parser.clients();
+            } else if (name.equals("--writes-only")) {
+                parser.writesOnly = true;
             } else if (i + 1 == args.size()) {
                 throw new IllegalArgumentException(name + " needs a value");
             } else {
@@ -122,8 +128,8 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
     private static final class Parser {
         private static final List<String> ONLY_HOSTS =
             List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
-        private static final List<String> NOT_HOSTS =
-            List.of("--outstanding", "--rates", "--reads", "--warmup-cap", "--rounds", "--rate-seconds", "--snapshots");
+        private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap",
+            "--rounds", "--rate-seconds", "--snapshots", "--trim");
 
         private final Set<String> given = new TreeSet<>();
         private List<Contender> systems = Arrays.stream(Contender.values()).filter(any -> !any.isOptional()).toList();
@@ -133,6 +139,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         private List<Boolean> durable = List.of(true);
         private List<Integer> rates = List.of();
         private boolean reads;
+        private boolean writesOnly;
         private int kills;
         private List<Contender> killed = List.of(Contender.values());
         private int repeats = 5;
@@ -142,6 +149,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
         private double seconds = 3;
         private double rateSeconds;
         private double snapshotSeconds;
+        private double trimSeconds;
         private List<Path> from = List.of();
         private Path dir = Path.of(System.getProperty("rig.dir", "."));
         private Path out = dir.resolveSibling("report");
@@ -208,6 +216,7 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
                 case "--seconds" -> seconds = Double.parseDouble(value);
                 case "--rate-seconds" -> rateSeconds = Double.parseDouble(value);
                 case "--snapshots" -> snapshotSeconds = Double.parseDouble(value);
+                case "--trim" -> trimSeconds = Double.parseDouble(value);
                 case "--from" -> from = list(value, Path::of);
                 case "--dir" -> dir = Path.of(value);
                 case "--out" -> out = Path.of(value);
@@ -234,13 +243,19 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
             rateSeconds = given.contains("--rate-seconds") ? rateSeconds : seconds;
             require(rounds > 0, "--rounds takes 1 or more, not " + rounds);
             require(rateSeconds > 0 && snapshotSeconds >= 0, "--seconds, --rate-seconds and --snapshots take a time");
+            if (given.contains("--trim")) {
+                require(trimSeconds > 0, "--trim takes a time above 0, not " + trimSeconds);
+                require(snapshotSeconds == 0, "--trim takes snapshots in open loops too: leave out --snapshots");
+                require(!layouts.contains(Layout.SOCKETS), "--trim needs --layout jvm or processes");
+            }
             for (int rate : rates) {
                 require(rate > 0 && rate * rateSeconds <= Timeline.MOST_OPERATIONS, "an open loop has 1 to "
                     + Timeline.MOST_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
             }
-            return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, kills, killed, repeats,
-                rounds, nanos(warm), nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), from,
-                dir.toAbsolutePath(), out.toAbsolutePath(), jvmOptions,
+            return new Plan(systems, outstanding, sizes, layouts, durable, rates, reads, writesOnly, kills, killed,
+                repeats, rounds, nanos(warm), nanos(warmCap), nanos(seconds), nanos(rateSeconds),
+                nanos(snapshotSeconds), nanos(trimSeconds), from, dir.toAbsolutePath(), out.toAbsolutePath(),
+                jvmOptions,
                 new HostsPlan(links, trials, rmemMax, tcp, largeBytes, stateBytes));
         }
 

@@ -22,6 +22,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -40,16 +41,20 @@ final class RatisMember implements Member {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.nameUUIDFromBytes(new byte[1]));
     private static final int MOST_ENTRIES_OF_A_FORCE = 1024;
     private static final long ENTRIES_BETWEEN_SNAPSHOTS = 100_000;
+    /** Outlasts a run, because the timer of an answered request fails whichever request is pending by then. */
+    private static final long SNAPSHOT_TIMEOUT_MS = TimeUnit.DAYS.toMillis(1);
 
     private final ClientId client = ClientId.randomId();
     private final Answers answers;
     private final RaftServer server;
     private final DivisionInfo info;
     private final RaftClientAsynchronousProtocol division;
+    private final boolean trims;
     private long calls;
 
     RatisMember(int id, Setting setting, Answers answers) throws IOException {
         this.answers = answers;
+        trims = setting.trims();
         server = described(id, setting, SupportedRpcType.NETTY);
         server.start();
         info = server.getDivision(GROUP).getInfo();
@@ -61,6 +66,9 @@ final class RatisMember implements Member {
     static Closeable forClients(int id, Setting setting) throws IOException {
         final RaftServer server = described(id, setting, SupportedRpcType.GRPC);
         server.start();
+        if (setting.trims()) {
+            SnapshotRequests.follow(id, setting, () -> trim(server));
+        }
         return server;
     }
 
@@ -105,6 +113,9 @@ final class RatisMember implements Member {
         // Three nodes share one heap: the log's index and the caches of entries and of replies would fill it.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, ENTRIES_BETWEEN_SNAPSHOTS);
+        if (setting.trims()) {
+            RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 1);
+        }
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
@@ -157,6 +168,22 @@ final class RatisMember implements Member {
                 answers.failed(slot, String.valueOf(failure == null ? reply : failure));
             }
         });
+    }
+
+    /** Outside a run that trims the logs, Ratis keeps its own pace. */
+    @Override
+    public void snapshot() throws IOException {
+        if (trims) {
+            trim(server);
+        }
+    }
+
+    private static void trim(RaftServer server) throws IOException {
+        final RaftClientReply reply = server.snapshotManagement(
+            SnapshotManagementRequest.newCreate(ClientId.randomId(), server.getId(), GROUP, 0, SNAPSHOT_TIMEOUT_MS));
+        if (!reply.isSuccess()) {
+            throw new IOException("Ratis took no snapshot: " + reply);
+        }
     }
 
     @Override

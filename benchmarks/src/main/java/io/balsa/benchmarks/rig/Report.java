@@ -60,9 +60,9 @@ final class Report {
         printCalls(out, topic);
         out.printf("| system | %s | ops/s (min-max) | p50 us (min-max) | p99 us (min-max) | p50 : floor "
             + "| p50 : best peer | p99 : best peer | ops/s : best peer | cpu us/op | flushes/s "
-            + "| others' cpu, steal | warm-up s |%n",
+            + "| B/op written by a member | others' cpu, steal | warm-up s |%n",
             topic.kind() == Cell.Kind.RATE ? "a second" : "outstanding");
-        out.println("|---".repeat(13) + '|');
+        out.println("|---".repeat(14) + '|');
         for (int load : loads) {
             for (Contender system : plan.systems()) {
                 final double[] ops = results.values(topic, system, load, "opsPerSecond");
@@ -79,15 +79,24 @@ final class Report {
     private void printLoad(PrintStream out, Topic topic, Contender system, int load, double[] ops) {
         final double[] p50 = results.values(topic, system, load, "p50us");
         final double[] p99 = results.values(topic, system, load, "p99us");
-        out.printf(Locale.ROOT, "| %s | %,d | %s | %s | %s | %s | %s | %s | %s | %.1f | %,.0f | %.2f, %.2f | %s |%n",
+        out.printf(Locale.ROOT,
+            "| %s | %,d | %s | %s | %s | %s | %s | %s | %s | %.1f | %,.0f | %s | %.2f, %.2f | %s |%n",
             system.label(), load, spread(ops, "%,.0f"), spread(p50, "%,.0f"), spread(p99, "%,.0f"),
             ratio(p50, results.floor(topic)), ratio(p50, results.leastOfPeers(topic, load, "p50us")),
             ratio(p99, results.leastOfPeers(topic, load, "p99us")),
             ratio(ops, results.mostOfPeers(topic, load, "opsPerSecond")),
             Results.median(results.values(topic, system, load, "cpuUsPerOp")),
-            Results.median(results.values(topic, system, load, "flushesPerSecond")),
+            Results.median(results.values(topic, system, load, "flushesPerSecond")), written(topic, system, load),
             most(results.values(topic, system, load, "othersCpu")),
             most(results.values(topic, system, load, "steal")), warmUp(topic, system, load));
+    }
+
+    private String written(Topic topic, Contender system, int load) {
+        if (system.isFloor() || topic.kind() == Cell.Kind.RATE) {
+            return "";
+        }
+        final double[] bytes = results.values(topic, system, load, Device.FIGURE);
+        return bytes.length == 0 ? "not available" : spread(bytes, "%,.0f");
     }
 
     private void printCalls(PrintStream out, Topic topic) {
@@ -95,6 +104,8 @@ final class Report {
             && results.any(cell -> topic.covers(cell) && cell.is("system", system))).toList();
         if (!measured.isEmpty()) {
             out.println(Calls.line(measured, topic.layout(), topic.kind()));
+            Results.medianOf(results.values(topic::covers, Trimming.FIGURE))
+                .ifPresent(seconds -> out.println(Trimming.line(measured, seconds)));
         }
         out.println();
     }

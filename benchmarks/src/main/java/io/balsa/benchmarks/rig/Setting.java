@@ -11,22 +11,29 @@ import java.util.List;
  * @param forced        every commit forced to disk on a majority before its answer
  * @param shortTimeouts elections after 150 to 300 ms, or as near to that as the system allows; else its defaults
  * @param snapshots     whether a member can take snapshots, and keeps no log behind them; chosen at each of its starts
+ * @param trimNs        the time between the snapshots of a node in a run that trims the logs; else 0
  */
-record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts, boolean snapshots) {
+record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts, boolean snapshots, long trimNs) {
     /** How many arguments it is. */
-    static final int ARGUMENTS = 4;
+    static final int ARGUMENTS = 5;
 
     static Setting parse(List<String> arguments) {
         return new Setting(Path.of(arguments.get(0)), Path.of(arguments.get(1)),
-            Boolean.parseBoolean(arguments.get(2)), Boolean.parseBoolean(arguments.get(3)), false);
+            Boolean.parseBoolean(arguments.get(2)), Boolean.parseBoolean(arguments.get(3)), false,
+            Long.parseLong(arguments.get(4)));
     }
 
     List<String> arguments() {
-        return List.of(dir.toString(), memory.toString(), String.valueOf(forced), String.valueOf(shortTimeouts));
+        return List.of(dir.toString(), memory.toString(), String.valueOf(forced), String.valueOf(shortTimeouts),
+            String.valueOf(trimNs));
     }
 
     Setting withSnapshots() {
-        return new Setting(dir, memory, forced, shortTimeouts, true);
+        return new Setting(dir, memory, forced, shortTimeouts, true, trimNs);
+    }
+
+    boolean trims() {
+        return trimNs > 0;
     }
 
     Path home(int id) {

@@ -7,8 +7,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes the nodes of every system take snapshots at the same pace during an open loop. The request is a file, which
- * reaches nodes in this process and in others alike.
+ * Makes the nodes of every system take snapshots at the same pace, during an open loop or a run that trims the logs.
+ * The request is a file, which reaches nodes in this process and in others alike.
  */
 final class SnapshotRequests {
     private static final long LOOK_MS = 200;
@@ -31,6 +31,17 @@ final class SnapshotRequests {
         Files.deleteIfExists(file(setting));
     }
 
+    /** Fails the run where a node has given up its snapshots, since a log that grows would pass for a trimmed one. */
+    static void requireServed(Setting setting) {
+        if (Files.exists(failure(setting))) {
+            throw new IllegalStateException("a node takes no more snapshots, see above");
+        }
+    }
+
+    private static Path failure(Setting setting) {
+        return setting.memory().resolve("snapshots-failed");
+    }
+
     private static Path file(Setting setting) {
         return setting.memory().resolve("snapshot-every-ns");
     }
@@ -47,6 +58,7 @@ final class SnapshotRequests {
                 }
             } catch (Exception e) {
                 System.err.println("rig: node " + id + " takes no more snapshots: " + e);
+                failure(setting).toFile().mkdir();
             }
         });
     }

@@ -8,16 +8,22 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 import io.balsa.mmap.MmapConfig;
-import io.balsa.raft.core.Role;
+import io.balsa.raft.CommandStream;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
 
-/** Runs a node of Balsa as the README does: records as commands, and a blocking {@code submit} on virtual threads. */
+/**
+ * Runs a node of Balsa as the README does, with records as commands. They go through a blocking {@code submit} on
+ * virtual threads, or through one ordered stream.
+ */
 final class TypedMember implements Member {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Answers answers;
     private final TypedNode<Change, Long> node;
+    private final boolean streams;
+    /** Opened by the first command, so that only the leader has one. */
+    private Optional<CommandStream<Change, Long>> stream = Optional.empty();
 
     sealed interface Change {}
 
@@ -26,20 +32,37 @@ final class TypedMember implements Member {
 
     record State(Map<Long, String> values, long count) {}
 
-    TypedMember(int id, Setting setting, Answers answers) {
+    TypedMember(int id, Setting setting, Answers answers, boolean streams) {
         this.answers = answers;
+        this.streams = streams;
         node = TypedNode.start(BalsaMember.described(id, setting, false, MmapConfig.defaults(), raft -> {}),
             new Replica());
     }
 
     @Override
     public boolean leads() {
-        return node.raft().status().role() == Role.LEADER;
+        return BalsaMember.leadsAtNewestLevel(node.raft());
+    }
+
+    @Override
+    public boolean propose(int slot, Command command) {
+        if (streams) {
+            ClientSubject.tell(answers, slot, stream().submitAsync(put(command), TIMEOUT));
+        } else {
+            submitOnOwnThread(slot, command);
+        }
+        return true;
+    }
+
+    private CommandStream<Change, Long> stream() {
+        if (stream.isEmpty()) {
+            stream = Optional.of(node.stream());
+        }
+        return stream.get();
     }
 
     /** Starts a virtual thread for the command, as a server does for each request. */
-    @Override
-    public boolean propose(int slot, Command command) {
+    private void submitOnOwnThread(int slot, Command command) {
         Thread.startVirtualThread(() -> {
             try {
                 submit(command);
@@ -48,18 +71,21 @@ final class TypedMember implements Member {
                 answers.failed(slot, e.toString());
             }
         });
-        return true;
     }
 
     @Override
     public Optional<Consumer<Command>> blockingWrite() {
-        return Optional.of(this::submit);
+        return streams ? Optional.empty() : Optional.of(this::submit);
     }
 
     private void submit(Command command) {
+        node.submit(put(command), TIMEOUT).orElseThrow();
+    }
+
+    private static Put put(Command command) {
         final byte[] bytes = command.bytes();
         final String value = new String(bytes, Long.BYTES, bytes.length - Long.BYTES, StandardCharsets.ISO_8859_1);
-        node.submit(new Put(command.key(), value), TIMEOUT).orElseThrow();
+        return new Put(command.key(), value);
     }
 
     @Override
@@ -69,6 +95,7 @@ final class TypedMember implements Member {
 
     @Override
     public void close() {
+        stream.ifPresent(CommandStream::close);
         node.close();
     }
 

@@ -5,7 +5,7 @@
  * <pre>
  * option          meaning                                                         default
  * --systems       files, mapped, udp (the floors), balsa, typed (its submit),     all that are installed
- *                 sealed (with a cluster key),
+ *                 stream (its typed stream), sealed (with a cluster key),
  *                 jgroups, aeron, sofajraft, ratis, etcd, redis;
  *                 only when named, calls (Balsa with the other log writer),
  *                 as processes client (Balsa's remote stream) and ratisclient,
@@ -17,8 +17,11 @@
  * --rates         operations a second (open loop)                                 none
  * --rate-seconds  for each open loop, which has the first size                    as --seconds
  * --snapshots     seconds between the snapshots of a node in an open loop         none
+ * --trim          the same for all writes, with the log dropped behind each;      none
+ *                 in one JVM and as processes
  * --size          bytes of a command                                              64,1024
  * --reads         yes: linearizable reads too                                     no
+ * --writes-only   no reads, PING or idle time, even at the sockets
  * --kills         how often the leader gets SIGKILL                               0
  * --killed        the systems that --kills applies to                             all
  * --repeats       fresh starts of each system                                     5
@@ -53,14 +56,39 @@
  * <li>The system {@code typed} blocks in {@code TypedNode.submit}, with a record of a key and a string. In a closed
  * loop in one JVM each outstanding command is a virtual thread that repeats the call. Elsewhere each command starts a
  * virtual thread. It keeps the default snapshots, while {@code balsa} takes them only on request.
+ * <li>The system {@code stream} has the same records and snapshots. One thread calls {@code submitAsync} of one
+ * {@code TypedNode.stream()} at the leader.
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one
  * write outstanding, a thread in the leader's process times {@code RaftNode.submit} for equally long.
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and
  * the hypervisor took. Above 0.3 of a core, distrust the row.
- * <li>A start lasts until the first write is answered. A failover lasts from the kill until a later write is answered;
- * the caller tries every 5 ms, and the killed node returns before the next kill.
+ * <li>The bytes written, {@code writtenBytesPerOp} in the JSON, are the sectors that the block device under
+ * {@code --dir} took during a closed loop, divided by members and operations. The file system's journal and other
+ * processes count too. What a system leaves unforced counts only when the kernel writes it back. Without such a
+ * device, as on tmpfs, an overlay or btrfs, the column says "not available".
+ * <li>A start lasts until the first write is answered. Except at the sockets, Balsa's group rises to the newest level
+ * before that. A failover lasts from the kill until a later write is answered; the caller tries every 5 ms, and the
+ * killed node returns before the next kill.
  * <li>At the sockets, each connection to the leader has one request under way, and one thread drives all of them. Idle
  * CPU is measured over eight seconds, from five seconds after the last request.
+ * </ul>
+ *
+ * <h2>Trimmed logs</h2>
+ * <pre>
+ * rig --trim 1 --size 64 --outstanding 1024
+ * </pre>
+ *
+ * <ul>
+ * <li>Each node takes a snapshot at that interval and drops its log, from the start to the last write. An interval of
+ * at most {@code --seconds} puts one into every figure. The cells have {@code trimSeconds}. A snapshot that fails
+ * ends the start of that system.
+ * <li>Before its warm-up, each system takes 320 MiB in commands of 1 KiB, which is five of Balsa's segments. The rig
+ * says so if a minute was too short for that.
+ * <li>Balsa keeps 16 MiB behind its snapshot. jgroups-raft cuts its one file at the commit index. SOFAJRaft keeps the
+ * log since its last snapshot but one, and RocksDB frees the files at its own pace. Ratis purges the segments that all
+ * members have committed. For Aeron Cluster the rig calls {@code AeronArchive.purgeSegments} at each node.
+ * <li>etcd cannot keep the pace, and the tables say so. It takes a snapshot every 10,000 entries, and deletes files of
+ * its log every 30 s. It compacts the history of its keys at the given interval.
  * </ul>
  *
  * <h2>Fixed rates</h2>

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 
 import io.balsa.benchmarks.rig.Results.Topic;
@@ -93,6 +94,39 @@ final class ReportTest {
         final Cell capped = cell.with(Map.of("warmSeconds", 20.0, "steady", 0.0));
         assertTrue(printed(plan, new Results(List.of(steady, capped, steady))).contains("| 12, 1 of 3 not steady |"));
         assertTrue(printed(plan, new Results(List.of(steady))).contains("| 12 |\n"));
+    }
+
+    @Test
+    void aRowGivesTheBytesWrittenOrSaysThatTheyAreNotAvailable() {
+        final Plan plan = Plan.parse(List.of("--size", "64"));
+        final Cell cell = cell(plan, Contender.STREAM, 1024, 1_000, 900);
+        assertTrue(printed(plan, new Results(List.of(cell))).contains("| 1 | not available | 1.00, 1.00 |"));
+        assertTrue(printed(plan, new Results(List.of(cell.with(Map.of(Device.FIGURE, 84.0)))))
+            .contains("| 1 | **84** (84-84) | 1.00, 1.00 |"));
+    }
+
+    @Test
+    void aTableOfTrimmedLogsMarksTheSystemThatCannotKeepThePace() {
+        final Plan plan = Plan.parse(List.of("--size", "64"));
+        final String text = printed(plan, new Results(Stream.of(Contender.BALSA, Contender.ETCD)
+            .map(system -> cell(plan, system, 1, 1_000, 900).with(Map.of(Trimming.FIGURE, 1.0))).toList()));
+        assertTrue(text.contains("logs trimmed every 1.0 s: Balsa: keeps 16 MiB; etcd: cannot keep that pace"), text);
+        assertFalse(printed(plan, measured(plan)).contains("logs trimmed"));
+    }
+
+    @Test
+    void trimmingNeedsATimeAndNodesThatTheRigSetsUp() {
+        assertEquals(500_000_000, Plan.parse(List.of("--trim", "0.5", "--layout", "jvm,processes")).trimNs());
+        for (String options : List.of("0", "1 --snapshots 1", "1 --layout sockets", "1 --layout hosts")) {
+            assertThrows(IllegalArgumentException.class,
+                () -> Plan.parse(List.of(("--trim " + options).split(" ", -1))), options);
+        }
+    }
+
+    @Test
+    void onlyWritesAreMeasuredOnRequest() {
+        assertFalse(Plan.parse(List.of("--layout", "sockets")).writesOnly());
+        assertTrue(Plan.parse(List.of("--writes-only", "--layout", "sockets")).writesOnly());
     }
 
     @Test

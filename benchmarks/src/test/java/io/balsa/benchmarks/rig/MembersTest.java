@@ -1,0 +1,66 @@
+package io.balsa.benchmarks.rig;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks how the rig sets up and calls its members. */
+final class MembersTest {
+    private static final long TRIM_NS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    @Test
+    void aSettingReachesANodeProcess() {
+        final Setting setting = new Setting(Path.of("disk"), Path.of("memory"), true, false, false, TRIM_NS);
+        assertEquals(setting, Setting.parse(setting.arguments()));
+        assertEquals(Setting.ARGUMENTS, setting.arguments().size());
+    }
+
+    @Test
+    void aFailedSnapshotFailsTheRun(@TempDir Path dir) throws Exception {
+        final Setting setting = new Setting(dir, dir, true, false, false, TRIM_NS);
+        SnapshotRequests.make(setting, TRIM_NS);
+        SnapshotRequests.requireServed(setting);
+        SnapshotRequests.follow(0, setting, () -> {
+            throw new IOException("planted");
+        });
+        Await.first(List.of(dir.resolve("snapshots-failed")), Files::exists, "the failure");
+        assertThrows(IllegalStateException.class, () -> SnapshotRequests.requireServed(setting));
+    }
+
+    @Test
+    @Tag("slow")
+    void aTypedStreamIsAnsweredWhileEveryMemberTakesSnapshots(@TempDir Path disk, @TempDir Path memory)
+        throws Exception {
+        final Setting setting = new Setting(disk, memory, true, false, false, TRIM_NS);
+        try (Subject subject = Contender.STREAM.subject(Layout.JVM, setting)) {
+            final Caller caller = new Caller(subject);
+            subject.start(caller);
+            assertTrue(subject.blockingWrite().isEmpty());
+            SnapshotRequests.make(setting, TRIM_NS);
+            caller.writeOnce(Command.all(64), 64);
+            Await.first(List.of(disk), MembersTest::allHaveSnapshots, "a snapshot at each member");
+            SnapshotRequests.withdraw(setting);
+        }
+    }
+
+    private static boolean allHaveSnapshots(Path disk) {
+        try (Stream<Path> files = Files.walk(disk)) {
+            return files.filter(file -> file.toString().endsWith(".snapshot")).map(Path::getParent).distinct()
+                .count() == Subject.NODES;
+        } catch (IOException | UncheckedIOException renamedMeanwhile) {
+            return false;
+        }
+    }
+}
