@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -46,6 +47,7 @@ public class LogAppend {
         }
         storage = opened;
         log = storage.log();
+        log.onLevel(Levels.newest()); // as a node does, so that the log stores what a new group would
         command = new UnsafeBuffer(new byte[bytes]);
     }
 
