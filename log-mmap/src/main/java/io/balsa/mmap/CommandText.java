@@ -15,10 +15,12 @@ import org.agrona.DirectBuffer;
  */
 final class CommandText {
     // The layout of a session's entry, which is a stored format.
-    private static final int SESSION_COMMAND = 2;
-    private static final int SESSION = 17;
-    private static final int SEQUENCE = 25;
-    private static final int SESSION_HEADER = 41;
+    private static final int COMMAND = 2;
+    private static final int ORDERED = 3;
+    private static final int SHORT_COMMAND = 5;
+    private static final int SHORT_ORDERED = 6;
+    private static final int OWN_COMMAND = 7;
+    private static final String NO_COMMAND = "no command";
 
     private static final byte EXACT_FORM = (byte) 0xE4;
     private static final byte OPEN_MAP = (byte) 0xBF;
@@ -36,12 +38,41 @@ final class CommandText {
 
     /** Shows an entry of a session, with at most {@code longest} characters of its command. */
     static String ofSession(DirectBuffer buffer, int offset, int length, int longest) {
-        if (length < SESSION_HEADER || buffer.getByte(offset) != SESSION_COMMAND) {
-            return "no command";
+        final ByteBuffer entry = ByteBuffer.allocate(length).order(LITTLE_ENDIAN);
+        buffer.getBytes(offset, entry.array());
+        try {
+            final int operation = entry.get();
+            final boolean isLong = operation == COMMAND || operation == ORDERED;
+            final boolean isShort = operation == SHORT_COMMAND || operation == SHORT_ORDERED;
+            if (!isLong && !isShort && operation != OWN_COMMAND) {
+                return NO_COMMAND;
+            }
+            final long session = entry.position(1 + (isLong ? 2 : isShort ? 1 : 0) * Long.BYTES).getLong();
+            if (isShort) {
+                shortNumber(entry); // the ticket
+            }
+            final long sequence = isLong ? entry.getLong() : shortNumber(entry);
+            if (isLong) {
+                entry.getLong(); // the first unanswered command
+            } else {
+                shortNumber(entry);
+            }
+            return "command " + sequence + " of " + session + ": "
+                + of(buffer, offset + entry.position(), entry.remaining(), longest);
+        } catch (BufferUnderflowException | IllegalArgumentException cutOff) {
+            return NO_COMMAND;
         }
-        return "command " + buffer.getLong(offset + SEQUENCE, LITTLE_ENDIAN) + " of "
-            + buffer.getLong(offset + SESSION, LITTLE_ENDIAN) + ": "
-            + of(buffer, offset + SESSION_HEADER, length - SESSION_HEADER, longest);
+    }
+
+    private static long shortNumber(ByteBuffer entry) {
+        long number = 0;
+        byte digit = -1;
+        for (int shift = 0; digit < 0; shift += 7) {
+            require(shift < Long.SIZE - 1);
+            digit = entry.get();
+            number |= (digit & 0x7FL) << shift;
+        }
+        return number;
     }
 
     static String of(DirectBuffer buffer, int offset, int length, int longest) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SplittableRandom;
 
 import org.agrona.concurrent.UnsafeBuffer;
@@ -45,5 +46,25 @@ class CommandTextTest {
             final String text = text("e4" + HexFormat.of().formatHex(bytes), 20);
             assertTrue(text.length() <= 23 && text.chars().noneMatch(Character::isISOControl), text);
         }
+    }
+
+    private static String ofSession(String entry) {
+        return CommandText.ofSession(new UnsafeBuffer(HexFormat.of().parseHex("ff" + entry)), 1, entry.length() / 2, 9);
+    }
+
+    @Test
+    void eachHeaderOfASessionNamesItsCommandUnlessItIsCutOff() {
+        final String origin = "0700000000000000";
+        final String session = "0900000000000000";
+        final String longHeader = origin + "0400000000000000" + session + "2c01000000000000" + "2a01000000000000";
+        final String shortHeader = origin + session + "04" + "ac02" + "02";
+        for (final String header : List.of("02" + longHeader, "03" + longHeader, "05" + shortHeader,
+            "06" + shortHeader, "07" + session + "ac02" + "02")) {
+            assertEquals("command 300 of 9: h'2a'", ofSession(header + "2a"), header);
+            for (int end = 0; end < header.length(); end += 2) {
+                assertEquals("no command", ofSession(header.substring(0, end)));
+            }
+        }
+        assertEquals("no command", ofSession("04" + origin + origin));
     }
 }
