@@ -197,6 +197,11 @@
     <data name="part" id="5" type="varDataEncoding"/>
   </sbe:message>
 
+  <sbe:message name="ForwardRun" id="18" sinceVersion="3" description="To a leader that knows level 6: session entries to append, in this order">
+    <field name="envelope" id="1" type="Envelope" description="reserved: as in a Forward"/>
+    <data name="entries" id="2" type="varDataEncoding" description="at least one, each behind its length as an int32"/>
+  </sbe:message>
+
   <sbe:message name="ForwardRefusal" id="17" sinceVersion="3" description="The leader lacks the memory for an entry; only where the reserved field of its Forward had bit 0">
     <field name="envelope" id="1" type="Envelope"/>
     <field name="origin" id="2" type="int64" description="as in the entry"/>

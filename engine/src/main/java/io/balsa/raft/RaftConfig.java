@@ -33,7 +33,8 @@ import org.jspecify.annotations.NullMarked;
  * @param maxPending        how many commands and reads may be under way at once, and as many submitted ones; 1 to
  *                          1,048,576, 65,536 by default; more are refused, which bounds memory and waiting
  * @param applyBudget       how long one duty cycle may spend applying entries (at least one is applied); 500
- *                          microseconds by default, since messages wait meanwhile
+ *                          microseconds by default, since messages wait meanwhile. While commands are short it is
+ *                          checked after up to 16 of them, and four times in a heartbeat interval at least
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
  *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
  *                          1,024 by default

@@ -63,6 +63,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     private long keptFrom = 1;
     private byte @Nullable [] lastApplied;
     private int mostUnderWay;
+    /** The places that the next {@link #doWork} gives to the callers who wait for room. */
+    private int freedPlaces;
     private long cycleNs;
     private long pauseNs;
     private long resumeNs;
@@ -231,7 +233,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             return 0;
         }
         final boolean wasClosed = closed; // read first, so that all commands from before the close are taken
-        int work = number();
+        int work = number() + releasePlaces();
         if (nowNs >= resumeNs && firstUnsent < next) {
             work += session == NO_SESSION ? open() : send();
         }
@@ -357,10 +359,22 @@ public final class StreamAgent<R extends @Nullable Object> {
             final Command<R> first = at(firstUnanswered);
             numbered[(int) (firstUnanswered++ % window)] = null;
             lastApplied = first.bytes;
-            places.release(first.places);
+            freedPlaces += first.places;
+        }
+        if (!places.hasQueuedThreads()) { // a caller that waits is woken once for a batch of answers
+            releasePlaces();
         }
         firstUnsent = Math.max(firstUnsent, firstUnanswered);
         command.outcome.complete(outcome);
+    }
+
+    private int releasePlaces() {
+        final int freed = freedPlaces;
+        if (freed > 0) {
+            freedPlaces = 0;
+            places.release(freed);
+        }
+        return freed;
     }
 
     /** Gives up the attempts under way: the group passes over all that follow a missing command. */
@@ -431,6 +445,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             opening.cancel(false);
         }
         cancelAttempts();
+        releasePlaces();
         while (firstUnanswered < next) {
             final Command<R> command = at(firstUnanswered);
             numbered[(int) (firstUnanswered++ % window)] = null;

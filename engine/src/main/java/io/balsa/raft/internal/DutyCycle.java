@@ -280,6 +280,7 @@ public final class DutyCycle {
     void resign() {
         closed = true;
         parts.leadership.end();
+        parts.applier.wakeCallers();
     }
 
     /** Takes nothing more and answers everything under way as stopped. The ports may be closed meanwhile. */

@@ -38,6 +38,7 @@ import io.balsa.raft.wire.ClockDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.ForwardRefusalDecoder;
+import io.balsa.raft.wire.ForwardRunDecoder;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.InstallSnapshotDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -93,6 +94,7 @@ public final class Inbox implements Transport.FrameHandler {
     private final ReadAnswerDecoder readAnswer = new ReadAnswerDecoder();
     private final ClockDecoder clock = new ClockDecoder();
     private final ForwardDecoder forward = new ForwardDecoder();
+    private final ForwardRunDecoder forwardRun = new ForwardRunDecoder();
     private final ForwardRefusalDecoder forwardRefusal = new ForwardRefusalDecoder();
     private final ChangeRequestDecoder changeRequest = new ChangeRequestDecoder();
     private final ChangeAnswerDecoder changeAnswer = new ChangeAnswerDecoder();
@@ -233,6 +235,7 @@ public final class Inbox implements Transport.FrameHandler {
             case ReadAnswerDecoder.TEMPLATE_ID -> ReadAnswerDecoder.BLOCK_LENGTH;
             case ClockDecoder.TEMPLATE_ID -> ClockDecoder.BLOCK_LENGTH;
             case ForwardDecoder.TEMPLATE_ID -> ForwardDecoder.BLOCK_LENGTH;
+            case ForwardRunDecoder.TEMPLATE_ID -> ForwardRunDecoder.BLOCK_LENGTH;
             case ForwardRefusalDecoder.TEMPLATE_ID -> ForwardRefusalDecoder.BLOCK_LENGTH;
             case ChangeRequestDecoder.TEMPLATE_ID -> ChangeRequestDecoder.BLOCK_LENGTH;
             case ChangeAnswerDecoder.TEMPLATE_ID -> ChangeAnswerDecoder.BLOCK_LENGTH;
@@ -313,6 +316,10 @@ public final class Inbox implements Transport.FrameHandler {
             case ForwardDecoder.TEMPLATE_ID -> {
                 forward.wrapAndApplyHeader(buffer, offset, header);
                 dropped += forwarded != null && forwarded.onFrame(row, forward, end) ? 0 : 1;
+            }
+            case ForwardRunDecoder.TEMPLATE_ID -> {
+                forwardRun.wrapAndApplyHeader(buffer, offset, header);
+                dropped += forwarded != null && forwarded.onFrame(row, forwardRun, end) ? 0 : 1;
             }
             case ForwardRefusalDecoder.TEMPLATE_ID -> {
                 forwardRefusal.wrapAndApplyHeader(buffer, offset, header);

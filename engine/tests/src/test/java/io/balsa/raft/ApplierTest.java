@@ -2,9 +2,11 @@ package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 import io.balsa.raft.internal.apply.Applier;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Figure 2: "if commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine". */
 class ApplierTest {
+    private static final long MILLI_NS = 1_000_000;
     private static final UnsafeBuffer COMMAND = new UnsafeBuffer(new byte[8]);
 
     private final RingLog log = new RingLog(1024, 8);
@@ -33,6 +36,7 @@ class ApplierTest {
         new OffLoop(Runnable::run).new Lane(), new NodeEvents());
     private final List<Long> applied = new ArrayList<>();
     private long nowNs;
+    private int clockReadings;
     private long commitWhileApplying;
     private Applier<Long> applier;
 
@@ -144,5 +148,65 @@ class ApplierTest {
         assertEquals(1, watched.doWork());
         assertEquals(1, watched.status().count());
         assertEquals(2, watched.worthTelling().index());
+    }
+
+    /** Has a thread that watches, and a budget of a millisecond. All commands are committed. */
+    private Applier<Long> watched(Baton baton, int commands, LongConsumer inApply) {
+        logOf(commands);
+        baton.watch();
+        applier = new Applier<>(log, store, snapshots, new Looks(1), (index, term, command, offset, length) -> {
+            applied.add(index);
+            inApply.accept(index);
+            return index;
+        }, AgentGroup.noChecks(1), baton, () -> {
+            clockReadings++;
+            return nowNs;
+        }, MILLI_NS, 25 * MILLI_NS);
+        applier.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
+            new Stages(() -> 0), null));
+        applier.commitTo(commands);
+        return applier;
+    }
+
+    @Test
+    void shortCommandsShareTheirReadingsOfTheClock() {
+        assertEquals(1_000, watched(new Baton(), 1_000, index -> nowNs++).doWork());
+        assertTrue(clockReadings < 150, clockReadings + " readings");
+    }
+
+    @Test
+    void longCommandsAreTimedOneByOne() {
+        assertEquals(4, watched(new Baton(), 100, index -> nowNs += MILLI_NS / 4).doWork());
+    }
+
+    @Test
+    void aLookOfTheWatchingThreadEndsALapOfCommandsThatHaveTurnedSlow() {
+        final Baton baton = new Baton();
+        assertEquals(100, watched(baton, 200, index -> {
+            if (index >= 100) {
+                nowNs += 20 * MILLI_NS;
+                baton.call();
+            }
+        }).doWork());
+        assertEquals(RaftStatus.SlowApplies.NONE, applier.status());
+    }
+
+    @Test
+    void aThreadThatLosesTheLoopInTheMiddleOfARunAppliesAndFinishesNothingMore() {
+        final Baton baton = new Baton();
+        assertEquals(Applier.LOOP_IS_GONE, watched(baton, 200, index -> {
+            if (index == 100) {
+                nowNs += 30 * MILLI_NS;
+                assertTrue(baton.take(baton.call()));
+                assertEquals(0, applier.doWork(), "the new owner waits for the call");
+                assertEquals(100, applier.heldUpAt());
+            }
+        }).doWork());
+        assertEquals(upTo(100), applied);
+        assertEquals(99, applier.appliedIndex());
+        assertEquals(101, applier.doWork());
+        assertEquals(upTo(200), applied);
+        assertEquals(new RaftStatus.SlowApplies(1, 30), applier.status());
+        assertEquals(100, applier.worthTelling().index());
     }
 }

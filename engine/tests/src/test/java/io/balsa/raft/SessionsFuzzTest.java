@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,8 +11,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 import io.balsa.raft.internal.session.SessionEntry;
@@ -49,7 +52,8 @@ class SessionsFuzzTest {
     @Test
     void entries() {
         Fuzzer.of("session-entries", input -> survivesASnapshot(after(Pieces.split(input)))).allocates(64 << 10, 128)
-            .run(List.of(Pieces.join(history(false)), Pieces.join(history(true))), 2_000);
+            .run(List.of(Pieces.join(history(false)), Pieces.join(history(true)), Pieces.join(withShortHeaders())),
+                3_000);
     }
 
     @Test
@@ -109,6 +113,18 @@ class SessionsFuzzTest {
             entries.add(SessionEntry.ordered(1, 3, new CommandId(session, sequence, 1), new byte[sequence - 1]));
         }
         entries.add(SessionEntry.command(1, 4, new CommandId(session, 6, 1), new byte[1]));
+        return entries;
+    }
+
+    /** A command, an ordered one and one of a member's own, then a repetition of the first. */
+    private static List<byte[]> withShortHeaders() {
+        final List<byte[]> entries = new ArrayList<>(history(true).subList(0, 3));
+        final String session = HexFormat.of().formatHex(history(true).getLast(), 17, 25);
+        final String origin = "0100000000000000";
+        Stream.of("05" + origin + session + "030100", "06" + origin + session + "040201" + "2a",
+            "07" + session + "ac02" + "ab02" + "2a2a", "05" + origin + session + "050100")
+            .forEach(entry -> entries.add(HexFormat.of().parseHex(entry)));
+        entries.forEach(entry -> assertTrue(entry(entry).isWellFormed()));
         return entries;
     }
 

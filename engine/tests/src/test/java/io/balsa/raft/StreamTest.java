@@ -20,6 +20,7 @@ import io.balsa.raft.SubmitOutcome.Rejected;
 import io.balsa.raft.SubmitOutcome.Unknown;
 import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.Test;
@@ -226,7 +227,7 @@ class StreamTest {
         }
         final RaftAgent<Long> leader = slow.elect(1);
         slow.runsFor(2_000);
-        assertEquals(5, leader.leadership().level());
+        assertEquals(Levels.newest(), leader.leadership().level());
         final CompletableFuture<?> snapshot = leader.takeSnapshot();
         slow.runsUntil(() -> slow.log(1).firstIndex() > 2, "the log has lost its front");
         assertTrue(snapshot.isDone());

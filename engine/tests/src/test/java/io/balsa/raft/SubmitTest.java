@@ -25,12 +25,14 @@ import io.balsa.raft.SubmitOutcome.Unknown;
 import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.EnvelopeEncoder;
 import io.balsa.raft.wire.ForwardEncoder;
 import io.balsa.raft.wire.ForwardRefusalEncoder;
+import io.balsa.raft.wire.ForwardRunEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,35 @@ class SubmitTest {
         }
         group.elect(1);
         group.runsFor(200);
+    }
+
+    /** Founds the group with programs that know these levels, so it rises to the lowest. */
+    private void foundWith(int... levels) {
+        for (int id = 1; id <= 3; id++) {
+            final int level = levels[id - 1];
+            group.restarts(id, machine(id), storage -> storage.foundedToday().reopenedAtLevel(level));
+        }
+        group.elect(1);
+        group.runsFor(200);
+    }
+
+    /** Waits for the command, and returns the length of its header in the log. */
+    private int headerBytes(CompletableFuture<SubmitOutcome<Long>> outcome) {
+        final long index = ((Applied<Long>) await(outcome)).index();
+        final int[] length = new int[1];
+        group.log(1).read(index, index, (at, term, kind, buffer, offset, bytes) -> {
+            length[0] = bytes;
+            return true;
+        });
+        return length[0] - COMMAND.length;
+    }
+
+    /** Returns how many frames take 100 requests of node 2 to the leader. */
+    private long framesOfABurst() {
+        final long before = group.network.port(2).appendFrames[0];
+        Stream.generate(() -> group.agent(2).openSession(LONG)).limit(100).toList()
+            .forEach(outcome -> await(outcome).orElseThrow());
+        return group.network.port(2).appendFrames[0] - before;
     }
 
     private <T> T await(CompletableFuture<T> outcome) {
@@ -233,6 +264,106 @@ class SubmitTest {
     }
 
     @Test
+    void headersStayLongUntilTheirLevelIsCommitted() {
+        foundWith(Levels.SHORT_HEADERS, Levels.SHORT_HEADERS, Levels.SHORT_HEADERS - 1);
+        assertEquals(Levels.SHORT_HEADERS - 1, group.agent(2).leadership().level());
+        final CommandId id = new CommandId(openSession(), 1);
+        assertEquals(ExactlyOnce.HEADER_BYTES, headerBytes(group.agent(2).submit(COMMAND, LONG)));
+        final CompletableFuture<SubmitOutcome<Long>> named = group.agent(2).submit(id, COMMAND, LONG);
+        assertEquals(ExactlyOnce.HEADER_BYTES, headerBytes(named));
+
+        group.restarts(3, machine(3), storage -> storage.reopenedAtLevel(Levels.newest()));
+        group.runsFor(200);
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
+        group.runsFor(200);
+        assertEquals(named.join(), await(group.agent(2).submit(id, COMMAND, LONG)), "both forms name one command");
+        assertEquals(11, headerBytes(group.agent(2).submit(COMMAND, LONG)));
+        assertEquals(20, headerBytes(group.agent(2).submit(new CommandId(id.session(), 2), COMMAND, LONG)));
+        group.restarts(3, machine(3));
+        assertApplied(4);
+    }
+
+    @Test
+    void aBurstSharesAFrame() {
+        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES - 1);
+        assertEquals(1, framesOfABurst());
+    }
+
+    @Test
+    void anOlderLeaderGetsAFrameForEachEntry() {
+        foundWith(Levels.BATCHES - 1, Levels.BATCHES, Levels.BATCHES);
+        assertEquals(100, framesOfABurst());
+    }
+
+    @Test
+    void anEntryInPartsKeepsItsPlaceAmongShortOnes() {
+        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES);
+        final long first = ((Applied<Long>) submit(2, LONG)).index() + 1;
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes =
+            Stream.of(1, MAX_COMMAND - ExactlyOnce.HEADER_BYTES, 1)
+                .map(length -> group.agent(2).submit(new byte[length], LONG)).toList();
+        assertEquals(List.of(first, first + 1, first + 2),
+            outcomes.stream().map(outcome -> ((Applied<Long>) await(outcome)).index()).toList());
+    }
+
+    @Test
+    void aRefusedFrameIsOfferedAgainAndTheEntriesBehindItStayUnsent() {
+        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES);
+        submit(2, LONG).orElseThrow();
+        final long before = group.log(1).lastIndex();
+        group.network.port(2).appendAnswer[0] = Transport.BACK_PRESSURED;
+        final CompletableFuture<SubmitOutcome<Long>> gathered = group.agent(2).submit(COMMAND, LONG);
+        group.cycle();
+        final CompletableFuture<SubmitOutcome<Long>> next = group.agent(2).submit(COMMAND, LONG);
+        assertEquals(new Rejected<>(Reason.NO_LEADER), submit(2, SHORT));
+        group.runsFor(2_000);
+        group.network.port(2).appendAnswer[0] = Transport.ACCEPTED;
+        await(gathered).orElseThrow();
+        await(next).orElseThrow();
+        assertApplied(3);
+        assertEquals(before + 2, group.log(1).lastIndex());
+    }
+
+    @Test
+    void aRefusalFindsTheCallerOfAShortHeader() {
+        foundWith(Levels.SHORT_HEADERS, Levels.SHORT_HEADERS, Levels.SHORT_HEADERS);
+        group.logs.forEach(log -> log.memoryBytes = 1_000);
+        final CompletableFuture<SubmitOutcome<Long>> tooLong = group.agent(2).submit(new byte[2_000], LONG);
+        final CompletableFuture<SubmitOutcome<Long>> later = group.agent(2).submit(COMMAND, LONG);
+        group.runsFor(50);
+        assertEquals(new Unknown<Long>(Cause.TIMEOUT), tooLong.getNow(null));
+        assertInstanceOf(Applied.class, later.getNow(null));
+    }
+
+    @Test
+    void aMalformedRunIsDroppedWholeAndAChangedOneStopsNoMember() {
+        foundWith(Levels.BATCHES, Levels.BATCHES, Levels.BATCHES);
+        final String entry = "0c000000" + "07" + "0900000000000000" + "0100" + "2a";
+        final byte[] frame = runOf(entry + entry);
+        assertEquals("20001200bd020300", HexFormat.of().formatHex(frame, 0, MessageHeaderEncoder.ENCODED_LENGTH));
+        final RaftStatus before = group.agent(1).status();
+        final List<String> malformed = List.of("", entry + "0c00", entry + "0d" + entry.substring(2),
+            entry + "ffffffff", entry + "00000000", entry + entry.replace("0100", "0101"));
+        malformed.forEach(entries -> deliver(runOf(entries)));
+        IntStream.rangeClosed(1, frame.length).forEach(length -> deliver(Arrays.copyOf(frame, length)));
+        assertEquals(before.framesDropped() + malformed.size() + frame.length - 1,
+            group.agent(1).status().framesDropped());
+        assertEquals(before.lastIndex() + 2, group.log(1).lastIndex(), "the whole frame alone");
+        deliverWithEachByteChanged(frame);
+        submit(2, LONG).orElseThrow();
+        assertApplied(1);
+    }
+
+    /** From node 2 to node 1, in the runs that {@link #foundWith} starts. */
+    private static byte[] runOf(String entries) {
+        final byte[] bytes = HexFormat.of().parseHex(entries);
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
+        final ForwardRunEncoder run = new ForwardRunEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        run.envelope().clusterId(MemoryStorage.CLUSTER).from(2).fromBoot(3L << 32 | 2).to(1).toBoot(3L << 32 | 1);
+        return Arrays.copyOf(buffer.byteArray(), run.putEntries(bytes, 0, bytes.length).limit());
+    }
+
+    @Test
     void anEntryThatWaitsForItsCommitIsNotRepeated() {
         startAtLevel2();
         submit(1, LONG).orElseThrow();
@@ -391,15 +522,7 @@ class SubmitTest {
             IntStream.rangeClosed(1, frame.length).forEach(length -> deliver(Arrays.copyOf(frame, length)));
             assertEquals(before.framesDropped() + frame.length - 1, group.agent(1).status().framesDropped());
             assertEquals(before.lastIndex() + 1, group.log(1).lastIndex(), "the whole frame alone");
-            for (final int value : new int[] {0, 0x7F, 0xFF}) {
-                for (int at = 0; at < frame.length; at++) {
-                    final byte[] changed = frame.clone();
-                    changed[at] = (byte) value;
-                    deliver(changed);
-                }
-                group.runsFor(100);
-                group.agents.forEach(agent -> await(agent.takeSnapshot())); // the logs are short
-            }
+            deliverWithEachByteChanged(frame);
         }
         submit(2, LONG).orElseThrow();
         assertApplied(1);
@@ -425,6 +548,18 @@ class SubmitTest {
         deliver(frame);
         group.runsFor(10);
         assertFalse(waiting.isDone(), "the refusal names another origin");
+    }
+
+    private void deliverWithEachByteChanged(byte[] frame) {
+        for (final int value : new int[] {0, 0x7F, 0xFF}) {
+            for (int at = 0; at < frame.length; at++) {
+                final byte[] changed = frame.clone();
+                changed[at] = (byte) value;
+                deliver(changed);
+            }
+            group.runsFor(100);
+            group.agents.forEach(agent -> await(agent.takeSnapshot())); // the logs are short
+        }
     }
 
     private void deliver(byte[] frame) {

@@ -11,7 +11,9 @@ import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.FlightEvents;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.internal.thread.Wakeups;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -44,7 +46,8 @@ public final class Applier<R> {
     private final StateChecks checks;
     private final Baton baton;
     private final LongSupplier clock;
-    private final long budgetNs;
+    private final Stopwatch stopwatch;
+    private final Wakeups wakeups = new Wakeups();
     private final long slowNs;
     private final CommittedEntries entries = new CommittedEntries();
     private final ApplyCall<R> call;
@@ -83,10 +86,10 @@ public final class Applier<R> {
         this.checks = checks;
         this.baton = baton;
         this.clock = clock;
-        this.budgetNs = budgetNs;
+        stopwatch = new Stopwatch(clock, baton, budgetNs);
         this.slowNs = slowNs;
-        call = stateMachine instanceof Timed ? new TimedCall<>(stateMachine, store, clock)
-            : new ApplyCall<>(stateMachine, store, clock);
+        call = stateMachine instanceof Timed ? new TimedCall<>(stateMachine, store)
+            : new ApplyCall<>(stateMachine, store);
         checkIndex = checks.nextAfter(appliedIndex);
     }
 
@@ -163,62 +166,101 @@ public final class Applier<R> {
     public int doWork() {
         int done = 0;
         if (baton.isAway()) {
+            wakeups.flush();
             if (!baton.isBack()) {
                 lookWhetherItIsStuck();
                 return 0;
             }
             baton.pickUp();
+            baton.endBatch();
             finish(true);
             done++;
         }
         if (hasWork()) {
-            final long deadlineNs = clock.getAsLong() + budgetNs;
+            stopwatch.beginBatch();
+            baton.beginBatch();
             do {
-                if (!callNext()) {
+                final int steps = callNext();
+                if (steps == LOOP_IS_GONE) {
                     return LOOP_IS_GONE;
                 }
-                done++;
-            } while (hasWork() && call.endedNs - deadlineNs < 0);
+                done += steps;
+            } while (hasWork() && stopwatch.hasTimeLeft());
+            baton.endBatch();
         }
         return done;
+    }
+
+    /** Wakes the callers that a former owner of the loop has answered, where no {@link #doWork} follows. */
+    public void wakeCallers() {
+        wakeups.flush();
     }
 
     private boolean hasWork() {
         if (checkpoints != null && toRestore != null) { // it clears what a force or a view still uses
             return !checkpoints.isForcing() && !snapshots.isWriting();
         }
-        return appliedIndex < commitIndex || snapshots.isDue() || looks.areWaiting()
-            || (checkpoints != null && checkpoints.isDue());
+        return appliedIndex < commitIndex || isOtherCallDue();
     }
 
-    /** Returns false when the loop is gone: then this was the last it may do. */
-    private boolean callNext() {
+    private boolean isOtherCallDue() {
+        return snapshots.isDue() || looks.areWaiting() || (checkpoints != null && checkpoints.isDue());
+    }
+
+    /** Returns how much was done, or {@link #LOOP_IS_GONE}: then this was the last it may do. */
+    private int callNext() {
         if (toRestore != null) {
             call.prepareRestore(toRestore);
             call.level = levelAt.applyAsInt(toRestore.index());
-            return runCall();
+            return runAlone();
         }
         final boolean freezes = snapshots.isDue();
         if (checkpoints != null && (checkpoints.isDue() || (freezes && checkpoints.hasChanges()))) {
             call.prepareCheckpoint(appliedIndex, appliedTerm, snapshots.namedMembersAt(appliedIndex));
-            return runCall();
+            return runAlone();
         }
         if (freezes) {
             call.prepareFreeze(appliedIndex, appliedTerm);
-            return runCall();
+            return runAlone();
         }
         final Look<?> look = looks.next(appliedIndex < commitIndex);
         if (look != null) {
             call.prepareLook(look, appliedIndex, appliedTerm);
-            return runCall();
+            return runAlone();
         }
-        return appliedIndex == commitIndex || applyNext();
+        return appliedIndex == commitIndex ? 1 : applyRun();
     }
 
-    private boolean applyNext() {
+    private int runAlone() {
+        stopwatch.timeNextAlone();
+        return runCall() ? 1 : LOOP_IS_GONE;
+    }
+
+    /** Applies entries that were read together, while nothing else is due. Returns as {@link #callNext} does. */
+    private int applyRun() {
         if (!entries.goTo(appliedIndex + 1)) {
             entries.read(log, appliedIndex + 1, commitIndex);
         }
+        int done = 0;
+        NodeThread.enterRun();
+        try {
+            do {
+                if (!applyNext()) {
+                    return LOOP_IS_GONE;
+                }
+                done++;
+            } while (entries.goTo(appliedIndex + 1) && stopwatch.hasTimeLeft() && !isOtherCallDue());
+        } catch (Throwable e) {
+            wakeups.flush();
+            throw e;
+        } finally {
+            NodeThread.leaveRun();
+        }
+        wakeups.flush();
+        return done;
+    }
+
+    private boolean applyNext() {
         if (entries.kind() == RaftLog.CONFIGURATION) {
             call.level = levelAt.applyAsInt(appliedIndex + 1);
         }
@@ -231,15 +273,26 @@ public final class Applier<R> {
         return runCall();
     }
 
+    /** Returns false when the loop is gone. */
     private boolean runCall() {
         isInCall = true;
+        call.startedNs = stopwatch.beforeCall();
         baton.enter();
         call.run(entries);
         if (!baton.keeps()) {
+            call.endedNs = clock.getAsLong();
             baton.leave();
             return false;
         }
-        finish(!baton.isWatched());
+        call.endedNs = stopwatch.afterCall();
+        if (call.kind == ApplyCall.Kind.APPLY && stopwatch.areCallsQuick()) {
+            wakeups.gather();
+            finish(!baton.isWatched());
+            wakeups.pause();
+        } else {
+            wakeups.flush();
+            finish(!baton.isWatched());
+        }
         return true;
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
@@ -33,7 +32,6 @@ public class ApplyCall<R> {
 
     private final StateMachine<R> stateMachine;
     private final SnapshotStore snapshots;
-    private final LongSupplier clock;
     private final StateDigests digests;
     private final SessionEntry sessionEntry = new SessionEntry();
     private int toldLevel;
@@ -45,6 +43,7 @@ public class ApplyCall<R> {
     int level = Levels.FIRST;
     boolean appliesCommand;
     boolean digestsState;
+    /** When its lap of the {@link Stopwatch} began. */
     long startedNs;
     SnapshotStore.Snapshot snapshot;
     Look<?> look;
@@ -62,12 +61,12 @@ public class ApplyCall<R> {
     Throwable failure;
     /** Identifies the command of an entry that failed; empty for other entries. */
     String failedCommand = "";
+    /** Equals {@link #startedNs} where the lap went on. */
     long endedNs;
 
-    ApplyCall(StateMachine<R> stateMachine, SnapshotStore snapshots, LongSupplier clock) {
+    ApplyCall(StateMachine<R> stateMachine, SnapshotStore snapshots) {
         this.stateMachine = stateMachine;
         this.snapshots = snapshots;
-        this.clock = clock;
         digests = new StateDigests(stateMachine);
     }
 
@@ -80,7 +79,6 @@ public class ApplyCall<R> {
         reply = null;
         answer = null;
         failure = null;
-        startedNs = clock.getAsLong();
     }
 
     void prepareFreeze(long appliedIndex, long appliedTerm) {
@@ -88,7 +86,6 @@ public class ApplyCall<R> {
         index = appliedIndex;
         term = appliedTerm;
         failure = null;
-        startedNs = clock.getAsLong();
     }
 
     void prepareCheckpoint(long appliedIndex, long appliedTerm, Optional<Membership.Entry> itsMembers) {
@@ -97,7 +94,6 @@ public class ApplyCall<R> {
         term = appliedTerm;
         members = itsMembers;
         failure = null;
-        startedNs = clock.getAsLong();
     }
 
     void prepareRestore(SnapshotStore.Snapshot from) {
@@ -106,7 +102,6 @@ public class ApplyCall<R> {
         term = from.term();
         snapshot = from;
         failure = null;
-        startedNs = clock.getAsLong();
     }
 
     void prepareLook(Look<?> atState, long appliedIndex, long appliedTerm) {
@@ -115,7 +110,6 @@ public class ApplyCall<R> {
         term = appliedTerm;
         look = atState;
         failure = null;
-        startedNs = clock.getAsLong();
     }
 
     /** What the snapshot's state should be digested to. */
@@ -153,7 +147,6 @@ public class ApplyCall<R> {
             failedCommand = kind == Kind.APPLY ? describe(entries) : "";
         }
         NodeThread.leaveUserCode();
-        endedNs = clock.getAsLong();
     }
 
     private void restore() throws IOException {
@@ -176,13 +169,15 @@ public class ApplyCall<R> {
     }
 
     private String describe(CommittedEntries entries) {
-        final int header = appliesCommand ? 0 : SessionEntry.COMMAND_HEADER;
-        if (!appliesCommand && (entries.kind() != RaftLog.SESSION || entries.length() < header)) {
+        if (!appliesCommand && !(entries.kind() == RaftLog.SESSION
+            && sessionEntry.wrap(entries.buffer(), entries.offset(), entries.length()).isWellFormed()
+            && sessionEntry.isCommand())) {
             return "";
         }
-        final int length = entries.length() - header;
+        final int offset = appliesCommand ? entries.offset() : sessionEntry.commandOffset();
+        final int length = appliesCommand ? entries.length() : sessionEntry.commandLength();
         try {
-            return Stop.oneLine(stateMachine.describe(entries.buffer(), entries.offset() + header, length));
+            return Stop.oneLine(stateMachine.describe(entries.buffer(), offset, length));
         } catch (Throwable e) { // the first failure is the one to report
             return length + " bytes";
         }

@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * and then the loop, which reads and writes the log meanwhile, must not pull the bytes from under the call.
  */
 final class CommittedEntries {
-    private static final int MOST_ENTRIES = 64;
+    private static final int MOST_ENTRIES = 256;
     private static final int MANY_BYTES = 64 << 10;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[MANY_BYTES]);

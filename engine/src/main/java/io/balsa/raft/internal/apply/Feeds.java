@@ -157,8 +157,8 @@ public final class Feeds {
                 return false;
             }
             if (!sessions.hasSkipped(index)) {
-                request.entries.add(command(index, term, buffer, offset + SessionEntry.COMMAND_HEADER,
-                    length - SessionEntry.COMMAND_HEADER));
+                request.entries.add(command(index, term, buffer, sessionEntry.commandOffset(),
+                    sessionEntry.commandLength()));
             }
         }
         request.index = index;

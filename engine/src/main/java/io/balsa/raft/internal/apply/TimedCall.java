@@ -1,7 +1,5 @@
 package io.balsa.raft.internal.apply;
 
-import java.util.function.LongSupplier;
-
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
@@ -20,8 +18,8 @@ public final class TimedCall<R> extends ApplyCall<R> {
     /** What the machine was told last; belongs to the loop. */
     private boolean lags;
 
-    TimedCall(StateMachine<R> stateMachine, SnapshotStore snapshots, LongSupplier clock) {
-        super(stateMachine, snapshots, clock);
+    TimedCall(StateMachine<R> stateMachine, SnapshotStore snapshots) {
+        super(stateMachine, snapshots);
         timed = (Timed) stateMachine;
         countsLifetimes = timed.countsLifetimes();
         seeState();

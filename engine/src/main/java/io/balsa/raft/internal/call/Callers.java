@@ -4,6 +4,7 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.internal.thread.Wakeups;
 import org.agrona.LangUtil;
 
 /**
@@ -67,6 +68,9 @@ public final class Callers {
         final Object caller = slots.free(slot);
         if (caller == null) {
             return; // told in a cycle that never came to its end, see RaftNode
+        }
+        if (!(caller instanceof Waiter || caller instanceof Promise)) {
+            Wakeups.release();
         }
         NodeThread.enterUserCode();
         try {

@@ -8,6 +8,7 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.ReadOutcome;
+import io.balsa.raft.internal.thread.Wakeups;
 
 /** A thread that waits for one answer from the loop thread. */
 public abstract class Waiter<T> {
@@ -29,7 +30,7 @@ public abstract class Waiter<T> {
 
     final void answer(T value) {
         answer = value;
-        LockSupport.unpark(thread);
+        Wakeups.unpark(thread);
     }
 
     /** Returns the answer, or null when the time ran out or the thread was interrupted, which stays to be seen. */

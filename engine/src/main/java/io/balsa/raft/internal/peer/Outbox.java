@@ -21,6 +21,7 @@ import io.balsa.raft.wire.CountsWhen;
 import io.balsa.raft.wire.EnvelopeEncoder;
 import io.balsa.raft.wire.ForwardEncoder;
 import io.balsa.raft.wire.ForwardRefusalEncoder;
+import io.balsa.raft.wire.ForwardRunEncoder;
 import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.InstallSnapshotEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
@@ -101,6 +102,7 @@ public final class Outbox implements Rows.Table {
     private final ReadAnswerEncoder readAnswer = new ReadAnswerEncoder();
     private final ClockEncoder clock = new ClockEncoder();
     private final ForwardEncoder forward = new ForwardEncoder();
+    private final ForwardRunEncoder forwardRun = new ForwardRunEncoder();
     private final ForwardRefusalEncoder forwardRefusal = new ForwardRefusalEncoder();
     private final ChangeRequestEncoder changeRequest = new ChangeRequestEncoder();
     private final ChangeAnswerEncoder changeAnswer = new ChangeAnswerEncoder();
@@ -112,6 +114,9 @@ public final class Outbox implements Rows.Table {
     private AppendEntriesEncoder.EntriesEncoder entries;
     private long packed;
     private int bytesSent;
+    /** The leader's term while {@link #frame} holds the entries behind {@link #packedFrom}; otherwise 0. */
+    private long packedTerm;
+    private long packedFrom;
 
     private final LongEntry[] longEntries = new LongEntry[Rows.MAX];
     private int partRow;
@@ -284,20 +289,36 @@ public final class Outbox implements Rows.Table {
         send(row, Transport.CONTROL, appendResult.limit());
     }
 
-    /** Sends a session entry to the leader, from this offset on. Returns the offset that the transport has reached. */
-    public int forward(int row, long ticket, byte[] entry, int offset) {
-        int sent = offset;
-        while (sent < entry.length) {
+    /**
+     * Sends the leader a session entry that reaches from {@code start} to the array's end, after its first
+     * {@code sentBefore} bytes. Returns how many of its bytes the transport has taken by now.
+     */
+    public int forward(int row, long ticket, byte[] bytes, int start, int sentBefore) {
+        final int length = bytes.length - start;
+        int sent = sentBefore;
+        while (sent < length) {
             address(forward.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(TAKES_REFUSAL);
             final int room = maxAppendFrame - forward.limit() - ForwardEncoder.partHeaderLength();
-            final int part = Math.min(room, entry.length - sent);
-            forward.ticket(ticket).entryLength(entry.length).partOffset(sent).putPart(entry, sent, part);
+            final int part = Math.min(room, length - sent);
+            forward.ticket(ticket).entryLength(length).partOffset(sent).putPart(bytes, start + sent, part);
             if (send(row, Transport.APPEND, forward.limit()) != Transport.ACCEPTED) {
                 break;
             }
             sent += part;
         }
         return sent;
+    }
+
+    /** How many bytes {@link #forwardRun} takes. */
+    public int maxRunBytes() {
+        return maxAppendFrame - MessageHeaderEncoder.ENCODED_LENGTH - ForwardRunEncoder.BLOCK_LENGTH
+            - ForwardRunEncoder.entriesHeaderLength();
+    }
+
+    /** Sends the leader several session entries. Returns whether the transport has taken them. */
+    public boolean forwardRun(int row, DirectBuffer run, int length) {
+        address(forwardRun.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(TAKES_REFUSAL);
+        return send(row, Transport.APPEND, forwardRun.putEntries(run, 0, length).limit()) == Transport.ACCEPTED;
     }
 
     /** Tells a peer that the log here lacks the memory for a session entry of its callers. */
@@ -386,6 +407,9 @@ public final class Outbox implements Rows.Table {
     public int appendEntries(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit,
                              long lastIndex) {
         beginAppend(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
+        if (packedTerm != 0 && term == packedTerm && prevLogIndex == packedFrom && lastIndex == packed) {
+            return sendPacked(row, term); // as for the peer before: a leader never changes its entries
+        }
         packed = prevLogIndex;
         if (lastIndex == prevLogIndex) {
             appendEntries.entriesCount(0);
@@ -402,7 +426,14 @@ public final class Outbox implements Rows.Table {
             }
         }
         bytesSent = appendEntries.limit();
-        return send(row, Transport.APPEND, appendEntries.limit());
+        packedFrom = prevLogIndex;
+        return sendPacked(row, term);
+    }
+
+    private int sendPacked(int row, long term) {
+        final int code = send(row, Transport.APPEND, bytesSent);
+        packedTerm = term;
+        return code;
     }
 
     /** The last entry that the last {@link #appendEntries} put into its frame. */
@@ -491,6 +522,7 @@ public final class Outbox implements Rows.Table {
     }
 
     private int send(int row, int stream, int length) {
+        packedTerm = 0;
         final int code = transport.offer(links.id(row), stream, frame, 0, length);
         if (code == Transport.ACCEPTED) {
             spoken = true;

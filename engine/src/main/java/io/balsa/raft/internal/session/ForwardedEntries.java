@@ -17,7 +17,9 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.ForwardDecoder;
+import io.balsa.raft.wire.ForwardRunDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -39,10 +41,12 @@ public final class ForwardedEntries implements Rows.Table {
     private final Credentials credentials;
     private final Outbox outbox;
     private final BooleanSupplier inUse;
-    private final Queue<Entry> queue = new ArrayDeque<>();
+    private final Queue<Parcel> queue = new ArrayDeque<>();
     private final UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
     private final PartAssembly[] assemblies = new PartAssembly[Rows.MAX];
+    private final SessionEntry reader = new SessionEntry();
     private long queuedBytes;
+    private int queuedEntries;
     private int arrived;
     /** Bit {@code i}: the last frame of the peer in that row said {@link Outbox#TAKES_REFUSAL}. */
     private long refusableRows;
@@ -54,8 +58,8 @@ public final class ForwardedEntries implements Rows.Table {
         void refused(long origin, long ticket, int leaderId);
     }
 
-    /** Names its member by id, or {@link #OWN}: the row may be taken back while the entry waits. */
-    private record Entry(int member, byte[] bytes, long offeredNs) {
+    /** Names its member by id, or {@link #OWN}: the row may be taken back while its entries wait. */
+    private record Parcel(int member, EntryRun entries, long offeredNs) {
     }
 
     public ForwardedEntries(RaftConfig config, RaftCore core, RaftLog log, Configurations configurations, Rows rows,
@@ -111,8 +115,7 @@ public final class ForwardedEntries implements Rows.Table {
             || frame.partOffset() < 0 || frame.partOffset() > entryLength - length) {
             return false;
         }
-        refusableRows = (frame.envelope().reserved() & Outbox.TAKES_REFUSAL) == 0 ? refusableRows & ~(1L << row)
-            : refusableRows | 1L << row;
+        noteWhetherRefusable(row, frame.envelope());
         if (length == entryLength) {
             return offerWhole(row, frame.buffer(), offset, length);
         }
@@ -121,45 +124,79 @@ public final class ForwardedEntries implements Rows.Table {
             frame.buffer(), offset, length) || offerWhole(row, assembly.buffer(), 0, entryLength);
     }
 
-    private boolean offerWhole(int row, DirectBuffer buffer, int offset, int length) {
-        if (!new SessionEntry(buffer, offset, length).isWellFormed()) {
+    /** Takes a peer's frame of several entries, which ends at {@code end}. Returns false if it is malformed. */
+    public boolean onFrame(int row, ForwardRunDecoder frame, int end) {
+        final int offset = frame.limit() + ForwardRunDecoder.entriesHeaderLength();
+        final int length = offset <= end ? frame.entriesLength() : -1;
+        final int count = length < 0 || length > end - offset ? 0
+            : EntryRun.count(frame.buffer(), offset, offset + length, log.maxCommandLength(), reader);
+        if (count == 0) {
             return false;
         }
-        final byte[] entry = new byte[length];
-        buffer.getBytes(offset, entry);
-        arrived += offer(rows.id(row), entry) ? 1 : 0;
+        noteWhetherRefusable(row, frame.envelope());
+        if (hasRoomFor(length)) {
+            final byte[] entries = new byte[length];
+            frame.buffer().getBytes(offset, entries);
+            enqueue(rows.id(row), new EntryRun(entries, length), count);
+            arrived++;
+        }
+        return true;
+    }
+
+    private void noteWhetherRefusable(int row, EnvelopeDecoder envelope) {
+        refusableRows = (envelope.reserved() & Outbox.TAKES_REFUSAL) == 0 ? refusableRows & ~(1L << row)
+            : refusableRows | 1L << row;
+    }
+
+    private boolean offerWhole(int row, DirectBuffer buffer, int offset, int length) {
+        if (!reader.wrap(buffer, offset, length).isWellFormed()) {
+            return false;
+        }
+        arrived += offer(rows.id(row), buffer, offset, length) ? 1 : 0;
         return true;
     }
 
     /** Takes an entry of this member; after {@link Proposals#drain}. Returns false if there is no room now. */
-    boolean offerOwn(byte[] entry) {
-        if (queue.isEmpty() && mayAppend() && proposals.roomFor(entry.length) == RaftLog.Room.YES) {
-            append(OWN, entry, stages.stamp());
+    boolean offerOwn(byte[] bytes, int offset, int length) {
+        view.wrap(bytes);
+        if (queue.isEmpty() && mayAppend() && proposals.roomFor(length) == RaftLog.Room.YES) {
+            append(OWN, view, offset, length, stages.stamp());
             return true;
         }
-        return offer(OWN, entry);
+        return offer(OWN, view, offset, length);
     }
 
     private boolean mayAppend() {
         return core.takesCommands() && groupAllowsSessions();
     }
 
-    private boolean offer(int member, byte[] entry) {
-        if (queuedBytes + entry.length > config.proposalBytes()) {
+    private boolean offer(int member, DirectBuffer buffer, int offset, int length) {
+        if (!hasRoomFor(length)) {
             return false;
         }
-        queuedBytes += entry.length;
-        return queue.add(new Entry(member, entry, stages.stamp()));
+        enqueue(member, EntryRun.of(buffer, offset, length), 1);
+        return true;
+    }
+
+    /** An empty queue takes any frame, since its sender would repeat the same one. */
+    private boolean hasRoomFor(int bytes) {
+        return queue.isEmpty() || queuedBytes + bytes <= config.proposalBytes();
+    }
+
+    private void enqueue(int member, EntryRun entries, int count) {
+        queue.add(new Parcel(member, entries, stages.stamp()));
+        queuedBytes += entries.end();
+        queuedEntries += count;
     }
 
     /**
      * Whether to poll again: since the last call, entries have filled a poll of so many frames, and this cycle can
-     * append more. Each comes in a frame of its own, and a burst should be replicated and forced as one batch.
+     * append more. An older peer sends a frame for each, and a burst should be replicated and forced as one batch.
      */
     public boolean expectsMore(int frames) {
         final boolean wasFull = arrived >= frames;
         arrived = 0;
-        return wasFull && queue.size() + frames <= PER_CYCLE;
+        return wasFull && queuedEntries + frames <= PER_CYCLE;
     }
 
     public boolean areWaiting() {
@@ -170,39 +207,43 @@ public final class ForwardedEntries implements Rows.Table {
     public int append() {
         int done = 0;
         for (; done < PER_CYCLE && !queue.isEmpty(); done++) {
+            final Parcel parcel = queue.element();
+            final EntryRun entries = parcel.entries;
             if (mayAppend()) {
-                final RaftLog.Room room = proposals.roomFor(queue.peek().bytes.length); // writes the time, if due
+                final RaftLog.Room room = proposals.roomFor(entries.firstLength()); // writes the time, if due
                 if (room == RaftLog.Room.BUSY) {
                     break;
                 }
                 if (room == RaftLog.Room.YES) {
-                    append(queue.peek().member, queue.peek().bytes, queue.peek().offeredNs);
+                    append(parcel.member, entries.bytes(), entries.firstOffset(), entries.firstLength(),
+                        parcel.offeredNs);
                 } else if (room == null) {
-                    refuse(queue.peek());
+                    refuse(parcel.member, reader.wrap(entries.bytes(), entries.firstOffset(), entries.firstLength()));
                 }
             }
-            queuedBytes -= queue.remove().bytes.length;
+            entries.removeFirst();
+            queuedEntries--;
+            if (entries.isEmpty()) {
+                queuedBytes -= queue.remove().entries.end();
+            }
         }
         return done;
     }
 
-    private void refuse(Entry entry) {
-        view.wrap(entry.bytes);
-        final SessionEntry refused = new SessionEntry(view, 0, entry.bytes.length);
-        if (entry.member == OWN) {
+    private void refuse(int member, SessionEntry refused) {
+        if (member == OWN) {
             refusals.refused(refused.origin(), refused.ticket(), config.nodeId());
             return;
         }
-        final int row = rows.rowOf(entry.member);
+        final int row = rows.rowOf(member);
         if (row >= 0 && (refusableRows >>> row & 1) != 0) {
             outbox.forwardRefusal(row, refused.origin(), refused.ticket());
         }
     }
 
-    private void append(int member, byte[] entry, long offeredNs) {
+    private void append(int member, DirectBuffer buffer, int offset, int length, long offeredNs) {
         final long index = core.propose();
-        view.wrap(entry);
-        AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.SESSION, view, 0, entry.length));
+        AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.SESSION, buffer, offset, length));
         stages.appended(index, offeredNs);
         if (member != OWN) {
             core.announceCommitTo(member); // its callers would otherwise wait for the next heartbeat

@@ -8,9 +8,13 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.peer.Credentials;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Transport;
 
-/** Carries session entries to the leader: over the network, or directly where this member leads. */
+/**
+ * Carries session entries to the leader: over the network, or directly where this member leads. For a leader that knows
+ * {@link Levels#BATCHES} it gathers the entries of a cycle into one frame.
+ */
 public final class LeaderRoute {
     private static final int NONE = Outcome.Rejected.NO_LEADER;
 
@@ -23,6 +27,10 @@ public final class LeaderRoute {
     private int leader = NONE;
     private long term;
     private long forwardedBytes;
+    /** Entries that count as forwarded, and that the transport has yet to take. */
+    private final EntryRun gathered;
+    /** Whether the transport has refused them. Later entries then stay unsent, so they can still be rejected. */
+    private boolean isHeldUp;
     private volatile SubmitOutcome.Reason obstacle = SubmitOutcome.Reason.NO_LEADER;
     private volatile boolean hasCaughtUp;
 
@@ -34,6 +42,7 @@ public final class LeaderRoute {
         this.outbox = outbox;
         this.own = own;
         this.isCaughtUp = isCaughtUp;
+        gathered = new EntryRun(new byte[outbox.maxRunBytes()], 0);
     }
 
     /** Notes whether this member has once reached its leader's commit index. Called in every cycle. */
@@ -64,7 +73,11 @@ public final class LeaderRoute {
             obstacle = SubmitOutcome.Reason.NO_LEADER;
             leader = core.takesCommands() || isReachable(core.leaderId()) ? core.leaderId() : NONE;
         }
-        return leader != before || term != termBefore;
+        final boolean hasChanged = leader != before || term != termBefore;
+        if (hasChanged) {
+            dropGathered();
+        }
+        return hasChanged;
     }
 
     private boolean isReachable(int peer) {
@@ -86,25 +99,64 @@ public final class LeaderRoute {
         return obstacle;
     }
 
-    /** Sends an entry from this offset on. Returns the offset that it has reached. */
-    int send(long ticket, byte[] entry, int offset) {
+    /** Sends the rest of an entry, at the latest with {@link #flush}. Returns how many of its bytes are taken. */
+    int send(Submission<?> submission) {
+        final int length = submission.entryLength();
         if (core.takesCommands()) {
-            return own.offerOwn(entry) ? entry.length : 0;
+            return own.offerOwn(submission.entry, submission.entryStart, length) ? length : 0;
         }
-        final int reached = outbox.forward(links.rowOf(leader), ticket, entry, offset);
-        forwardedBytes += reached - offset;
+        if (hasGathered() && (isHeldUp || !gathered.hasRoomFor(length)) && !flush()) {
+            return submission.sentBytes;
+        }
+        final int row = links.rowOf(leader);
+        final int reached;
+        if (gathered.hasRoomFor(length) && credentials.speaks(row) >= Levels.BATCHES) {
+            gathered.add(submission.entry, submission.entryStart, length);
+            reached = length;
+        } else {
+            reached = outbox.forward(row, submission.ticket, submission.entry, submission.entryStart,
+                submission.sentBytes);
+        }
+        forwardedBytes += reached - submission.sentBytes;
         return reached;
     }
 
-    /** How many bytes of entries the transport has taken so far. */
+    boolean hasGathered() {
+        return !gathered.isEmpty();
+    }
+
+    /** Offers the gathered entries to the transport. Returns whether it has taken them. */
+    boolean flush() {
+        isHeldUp = !outbox.forwardRun(links.rowOf(leader), gathered.bytes(), gathered.end());
+        if (!isHeldUp) {
+            gathered.clear();
+        }
+        return !isHeldUp;
+    }
+
+    void dropGathered() {
+        isHeldUp = false;
+        gathered.clear();
+    }
+
+    /** How many bytes of entries this route has taken so far. */
     long forwardedBytes() {
         return forwardedBytes;
     }
 
+    /** Whether the transport still holds frames for the leader. */
+    boolean isDelivering() {
+        return undeliveredBytes() > 0;
+    }
+
     /** How many of {@link #forwardedBytes} the transport has delivered or given up, at least. */
     long settledBytes() {
+        return forwardedBytes - gathered.end() - undeliveredBytes();
+    }
+
+    private long undeliveredBytes() {
         final int row = leaderRow();
-        return forwardedBytes - (row < 0 ? 0 : outbox.undeliveredBytes(row, Transport.APPEND));
+        return row < 0 ? 0 : outbox.undeliveredBytes(row, Transport.APPEND);
     }
 
     long roundTripNs() {

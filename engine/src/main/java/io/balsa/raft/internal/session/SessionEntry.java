@@ -19,18 +19,28 @@ import org.agrona.DirectBuffer;
  *  command   | 2 | origin 8 | ticket 8 | session 8 | sequence 8 | firstUnanswered 8 | command |
  *  ordered   | 3 | the same; applied only after the command before it
  *  feed      | 4 | origin 8 | ticket 8 |
+ *
+ *  short     | 5 | origin 8 | session 8 | ticket v | sequence v | sequence - firstUnanswered v | command |
+ *  ordered   | 6 | the same
+ *  own       | 7 | session 8 | sequence v | sequence - firstUnanswered v | command |
  * </pre>
  *
- * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller. The last
- * two operations are written from level 5 on.
+ * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller. In a
+ * member's own session, the session stands for the origin and the sequence for the ticket. A number {@code v} has 1 to
+ * 9 bytes of 7 bits, the lowest first; the top bit announces another byte. Operations 3 and 4 are written from level 5
+ * on, and 5 to 7 from level 6 on.
  */
 public final class SessionEntry {
+    /** The length of the long header, which no short one that a member writes exceeds. */
     public static final int COMMAND_HEADER = 41;
 
     static final byte OPEN = 1;
     static final byte COMMAND = 2;
     static final byte ORDERED = 3;
     static final byte FEED = 4;
+    private static final byte SHORT_COMMAND = 5;
+    private static final byte SHORT_ORDERED = 6;
+    private static final byte OWN_COMMAND = 7;
 
     private static final int ORIGIN = 1;
     private static final int TICKET = 9;
@@ -41,11 +51,22 @@ public final class SessionEntry {
     private static final int SESSION = 17;
     private static final int SEQUENCE = 25;
     private static final int FIRST_UNANSWERED = 33;
+    private static final int DIGIT_BITS = 7;
+    private static final int MORE_DIGITS = 1 << DIGIT_BITS;
+    private static final int MALFORMED = -1;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, LITTLE_ENDIAN);
 
     private DirectBuffer buffer;
     private int offset;
     private int length;
+    private byte operation;
+    /** Where the next number of a short header begins, and then the command; or {@link #MALFORMED}. */
+    private int headerLength;
+    private long origin;
+    private long ticket;
+    private long session;
+    private long sequence;
+    private long firstUnanswered;
 
     /** Makes a reader for the entries that {@link #wrap} names. */
     public SessionEntry() {
@@ -59,7 +80,62 @@ public final class SessionEntry {
         buffer = itsBuffer;
         offset = itsOffset;
         length = itsLength;
+        operation = length > 0 ? buffer.getByte(offset) : 0;
+        switch (operation) {
+            case OPEN -> readRequest(OPEN_LENGTH);
+            case FEED -> readRequest(FEED_LENGTH);
+            case COMMAND, ORDERED -> readLongHeader();
+            case SHORT_COMMAND, SHORT_ORDERED, OWN_COMMAND -> readShortHeader();
+            default -> headerLength = MALFORMED;
+        }
         return this;
+    }
+
+    private void readRequest(int itsLength) {
+        headerLength = length == itsLength ? length : MALFORMED;
+        if (length == itsLength) {
+            origin = longAt(ORIGIN);
+            ticket = longAt(TICKET);
+        }
+    }
+
+    private void readLongHeader() {
+        headerLength = length >= COMMAND_HEADER ? COMMAND_HEADER : MALFORMED;
+        if (length >= COMMAND_HEADER) {
+            origin = longAt(ORIGIN);
+            ticket = longAt(TICKET);
+            session = longAt(SESSION);
+            sequence = longAt(SEQUENCE);
+            firstUnanswered = longAt(FIRST_UNANSWERED);
+        }
+    }
+
+    private void readShortHeader() {
+        final boolean isOwn = operation == OWN_COMMAND;
+        headerLength = ORIGIN + (isOwn ? Long.BYTES : 2 * Long.BYTES);
+        if (length < headerLength) {
+            headerLength = MALFORMED;
+            return;
+        }
+        origin = longAt(ORIGIN);
+        session = isOwn ? origin : longAt(ORIGIN + Long.BYTES);
+        ticket = readNumber();
+        sequence = isOwn ? ticket : readNumber();
+        firstUnanswered = sequence - readNumber();
+    }
+
+    private long readNumber() {
+        long number = 0;
+        for (int shift = 0; shift < Long.SIZE - 1 && headerLength != MALFORMED && headerLength < length; shift +=
+            DIGIT_BITS) {
+            final byte digit = buffer.getByte(offset + headerLength++);
+            number |= (long) (digit & (MORE_DIGITS - 1)) << shift;
+            if (digit >= 0) {
+                return number;
+            }
+        }
+        headerLength = MALFORMED;
+        return 0;
     }
 
     public static byte[] open(long origin, long ticket, SessionLimits limits) {
@@ -89,6 +165,53 @@ public final class SessionEntry {
         return entry;
     }
 
+    /**
+     * Writes a short header right before the command, or the long one where that is no longer.
+     *
+     * @return where the entry begins
+     */
+    static int nameShortly(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
+        final long open = id.sequence() - id.firstUnanswered();
+        final int start = COMMAND_HEADER - ORIGIN - 2 * Long.BYTES - digits(ticket) - digits(id.sequence())
+            - digits(open);
+        if (start <= 0) {
+            name(entry, operation, origin, ticket, id);
+            return 0;
+        }
+        entry[start] = operation == ORDERED ? SHORT_ORDERED : SHORT_COMMAND;
+        LONGS.set(entry, start + ORIGIN, origin);
+        LONGS.set(entry, start + ORIGIN + Long.BYTES, id.session());
+        final int behindTicket = putNumber(entry, start + ORIGIN + 2 * Long.BYTES, ticket);
+        putNumber(entry, putNumber(entry, behindTicket, id.sequence()), open);
+        return start;
+    }
+
+    /** Writes the header for a member's own session right before the command. Returns where the entry begins. */
+    static int nameAsOwn(byte[] entry, CommandId id) {
+        final long open = id.sequence() - id.firstUnanswered();
+        final int start = COMMAND_HEADER - ORIGIN - Long.BYTES - digits(id.sequence()) - digits(open);
+        entry[start] = OWN_COMMAND;
+        LONGS.set(entry, start + ORIGIN, id.session());
+        putNumber(entry, putNumber(entry, start + ORIGIN + Long.BYTES, id.sequence()), open);
+        return start;
+    }
+
+    private static int digits(long number) {
+        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(number | 1), DIGIT_BITS);
+    }
+
+    /** Returns where the number ends. */
+    private static int putNumber(byte[] entry, int start, long number) {
+        int at = start;
+        long rest = number;
+        while (rest >= MORE_DIGITS) {
+            entry[at++] = (byte) (rest | MORE_DIGITS);
+            rest >>>= DIGIT_BITS;
+        }
+        entry[at] = (byte) rest;
+        return at + 1;
+    }
+
     public static byte[] command(long origin, long ticket, CommandId id, byte[] command) {
         return name(unnamed(command), COMMAND, origin, ticket, id);
     }
@@ -103,46 +226,43 @@ public final class SessionEntry {
 
     /** Whether a member can have written these bytes. The other methods rely on it. */
     public boolean isWellFormed() {
-        if (length == OPEN_LENGTH) {
-            return opens() && SessionLimits.areInRange(intAt(SESSIONS), intAt(REPLIES));
+        if (headerLength == MALFORMED) {
+            return false;
         }
-        if (length == FEED_LENGTH) {
-            return buffer.getByte(offset) == FEED;
-        }
-        return length >= COMMAND_HEADER && isCommand()
-            && CommandId.areInRange(longAt(SEQUENCE), longAt(FIRST_UNANSWERED));
+        return isCommand() ? CommandId.areInRange(sequence, firstUnanswered)
+            : !opens() || SessionLimits.areInRange(intAt(SESSIONS), intAt(REPLIES));
     }
 
     public boolean isCommand() {
-        return buffer.getByte(offset) == COMMAND || isOrdered();
+        return operation != OPEN && operation != FEED;
     }
 
     boolean isOrdered() {
-        return buffer.getByte(offset) == ORDERED;
+        return operation == ORDERED || operation == SHORT_ORDERED;
     }
 
     boolean opens() {
-        return buffer.getByte(offset) == OPEN;
+        return operation == OPEN;
     }
 
     long origin() {
-        return longAt(ORIGIN);
+        return origin;
     }
 
     long ticket() {
-        return longAt(TICKET);
+        return ticket;
     }
 
     DirectBuffer buffer() {
         return buffer;
     }
 
-    int offset() {
-        return offset;
+    public int commandOffset() {
+        return offset + headerLength;
     }
 
-    int length() {
-        return length;
+    public int commandLength() {
+        return length - headerLength;
     }
 
     SessionLimits limits() {
@@ -150,7 +270,7 @@ public final class SessionEntry {
     }
 
     CommandId id() {
-        return new CommandId(longAt(SESSION), longAt(SEQUENCE), longAt(FIRST_UNANSWERED));
+        return new CommandId(session, sequence, firstUnanswered);
     }
 
     private long longAt(int field) {

@@ -124,8 +124,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         if (entry.isOrdered() && !session.hasAppliedAllBefore(id.sequence())) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT); // another copy may yet be applied
         }
-        final R reply = machine.apply(index, term, entry.buffer(), entry.offset() + SessionEntry.COMMAND_HEADER,
-            entry.length() - SessionEntry.COMMAND_HEADER);
+        final R reply = machine.apply(index, term, entry.buffer(), entry.commandOffset(), entry.commandLength());
         table.keep(session, new Replies.Reply(id.sequence(), index, reply == null ? null : encode(reply)));
         return new SubmitOutcome.Applied<>(index, reply);
     }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.thread.Wakeups;
 import io.balsa.raft.spi.Levels;
 
 /** One submitted command, or one request for a session or the feed. The mutable fields belong to the loop. */
@@ -37,7 +38,11 @@ public final class Submission<T> {
     long ticket;
     /** The member's own session when {@link #entry} was made. */
     long session;
+    /** What its entry names as its origin. */
+    long origin;
+    /** The entry reaches from {@link #entryStart} to the end of this array. */
     byte[] entry;
+    int entryStart;
     /** How much of the entry the present attempt has sent. */
     int sentBytes;
     /** {@link LeaderRoute#forwardedBytes} after the last of them. */
@@ -51,6 +56,9 @@ public final class Submission<T> {
     long backlogIndex;
     /** Whether a snapshot may cover its entry, which this member then never saw. */
     boolean mayBeInSnapshot;
+    /** Its neighbours in {@link PendingSubmissions}. */
+    Submission<?> earlier;
+    Submission<?> later;
 
     private Submission(byte operation, CommandId id, byte[] command, Duration timeout) {
         this.operation = operation;
@@ -99,6 +107,10 @@ public final class Submission<T> {
         return command == null ? SessionEntry.COMMAND_HEADER : command.length;
     }
 
+    int entryLength() {
+        return entry.length - entryStart;
+    }
+
     /** Returns whether it may be sent. From the first true on it cannot be rejected. */
     boolean claimForSending() {
         return !outcome.isDone() && stage.compareAndExchange(Stage.WAITING, Stage.SENT) != Stage.WITHDRAWN;
@@ -119,8 +131,8 @@ public final class Submission<T> {
 
     private void wakeWaiter() {
         final Thread thread = waiter;
-        if (thread != Thread.currentThread()) {
-            LockSupport.unpark(thread);
+        if (thread != null && thread != Thread.currentThread()) {
+            Wakeups.unpark(thread);
         }
     }
 

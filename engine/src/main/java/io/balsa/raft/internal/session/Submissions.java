@@ -2,12 +2,10 @@ package io.balsa.raft.internal.session;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Leadership;
@@ -16,6 +14,8 @@ import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.call.CallMeters;
 import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.spi.Levels;
+import org.agrona.collections.LongArrayQueue;
 
 /**
  * Sends this member's submissions to the leader until they are applied here. The leader sends no answer: the member
@@ -43,11 +43,11 @@ public final class Submissions {
     /** Those that wait for the member's own session, or for room in it. */
     private final Queue<Submission<?>> held = new ArrayDeque<>();
     /** Those that have an entry, by rising ticket. */
-    private final LinkedHashMap<Long, Submission<?>> pending = new LinkedHashMap<>();
+    private final PendingSubmissions pending = new PendingSubmissions();
     /** Those of them that are to be sent, or sent again. */
     private final Queue<Submission<?>> unsent = new ArrayDeque<>();
     /** The tickets of the own session's commands from the first pending one on: the group may keep their replies. */
-    private final Queue<Long> ownTickets = new ArrayDeque<>();
+    private final LongArrayQueue ownTickets = new LongArrayQueue();
     private long lastTicket;
     private long ownSession = NO_SESSION;
     /** The request for the member's own session while it is under way, else null. */
@@ -125,21 +125,22 @@ public final class Submissions {
         releaseHeld();
         if (pending.isEmpty()) {
             unsent.clear();
+            route.dropGathered();
             return taken;
         }
         if (route.update()) {
             unsent.clear();
-            for (final Submission<?> submission : pending.values()) {
+            pending.forEach(submission -> {
                 submission.attempts = 0;
                 schedule(submission);
-            }
+            });
         }
         int sent = 0;
         while (sent < PER_CYCLE && route.isOpen() && !unsent.isEmpty() && send(unsent.peek(), nowNs)) {
             unsent.remove();
             sent++;
         }
-        return taken + sent;
+        return taken + sent + (route.hasGathered() && route.flush() ? 1 : 0);
     }
 
     private int take(long nowNs) {
@@ -173,8 +174,8 @@ public final class Submissions {
             opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
             begin(opening);
         }
-        while (!ownTickets.isEmpty() && !pending.containsKey(ownTickets.peek())) {
-            ownTickets.remove();
+        while (!ownTickets.isEmpty() && pending.get(ownTickets.peekLong()) == null) {
+            ownTickets.removeLong();
         }
         while (!held.isEmpty() && ownSession != NO_SESSION && ownTickets.size() < Math.max(1, shareOfReplies())) {
             begin(held.remove());
@@ -183,24 +184,42 @@ public final class Submissions {
 
     private void begin(Submission<?> submission) {
         final long ticket = ++lastTicket;
-        pending.put(ticket, submission);
         submission.ticket = ticket;
+        pending.add(submission);
+        submission.origin = origin;
         submission.session = ownSession;
         if (submission.operation == SessionEntry.OPEN) {
             submission.entry = SessionEntry.open(origin, ticket, limits);
         } else if (submission.operation == SessionEntry.FEED) {
             submission.entry = SessionEntry.feed(origin, ticket);
         } else {
-            if (submission.usesOwnSession()) {
-                ownTickets.add(ticket);
-            }
-            final CommandId id = submission.usesOwnSession()
-                ? new CommandId(ownSession, ticket, ownTickets.element()) : submission.id;
-            // The entry under an earlier name may still wait to be appended here, so it keeps its bytes.
-            final byte[] bytes = submission.entry == null ? submission.command : submission.command.clone();
-            submission.entry = SessionEntry.name(bytes, submission.operation, origin, ticket, id);
+            name(submission, ticket);
         }
         schedule(submission);
+    }
+
+    private void name(Submission<?> submission, long ticket) {
+        if (submission.usesOwnSession()) {
+            ownTickets.addLong(ticket);
+        }
+        final CommandId id = submission.usesOwnSession()
+            ? new CommandId(ownSession, ticket, ownTickets.elementLong()) : submission.id;
+        final byte[] entry = submission.command;
+        submission.entry = entry;
+        if (leadership.get().level() < Levels.SHORT_HEADERS) {
+            SessionEntry.name(entry, submission.operation, origin, ticket, id);
+        } else if (submission.usesOwnSession()) {
+            submission.origin = ownSession;
+            submission.entryStart = SessionEntry.nameAsOwn(entry, id);
+        } else {
+            submission.entryStart = SessionEntry.nameShortly(entry, submission.operation, origin, ticket, id);
+        }
+    }
+
+    /** Returns the pending submission that an entry names, or null. */
+    private Submission<?> namedBy(long itsOrigin, long ticket) {
+        final Submission<?> submission = pending.get(ticket);
+        return submission != null && submission.origin == itsOrigin ? submission : null;
     }
 
     private void schedule(Submission<?> submission) {
@@ -214,10 +233,10 @@ public final class Submissions {
         if (!submission.claimForSending()) {
             return true;
         }
-        submission.sentBytes = route.send(submission.ticket, submission.entry, submission.sentBytes);
+        submission.sentBytes = route.send(submission);
         submission.routeBytes = route.forwardedBytes();
         submission.sentNs = nowNs;
-        if (submission.sentBytes < submission.entry.length) {
+        if (submission.sentBytes < submission.entryLength()) {
             return false;
         }
         submission.copies++;
@@ -226,9 +245,9 @@ public final class Submissions {
 
     /** Ends a command that the leader has no memory for: it would hold back the later ones. */
     public void refused(long itsOrigin, long ticket, int leaderId) {
-        final Submission<?> submission = itsOrigin == origin ? pending.get(ticket) : null;
+        final Submission<?> submission = namedBy(itsOrigin, ticket);
         if (submission != null && submission != opening) {
-            pending.remove(ticket);
+            pending.remove(submission);
             final boolean isOwnLog = leaderId == nodeId;
             if (!isOwnLog && (refusal == null || cycleNs - refusal.atNs >= TELL_EVERY_NS)) {
                 refusal = new Refusal(leaderId, (int) submission.bytes() - SessionEntry.COMMAND_HEADER, cycleNs);
@@ -252,10 +271,10 @@ public final class Submissions {
 
     /** When to offer unsent entries again. A transport that delivers earlier ones wakes the node sooner. */
     public long dueNs(long nowNs) {
-        if (unsent.isEmpty()) {
+        if (unsent.isEmpty() && !route.hasGathered()) {
             return Long.MAX_VALUE;
         }
-        return route.settledBytes() < route.forwardedBytes() ? nowNs + route.roundTripNs() / 4 : nowNs;
+        return route.isDelivering() ? nowNs + route.roundTripNs() / 4 : nowNs;
     }
 
     /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
@@ -266,18 +285,18 @@ public final class Submissions {
         early.removeIf(submission -> isOver(submission, nowNs));
         held.removeIf(submission -> isOver(submission, nowNs));
         if (opening != null && held.isEmpty()) {
-            pending.remove(opening.ticket);
+            pending.remove(opening);
             unsent.remove(opening);
             opening = null;
         }
-        pending.values().removeIf(submission -> isOver(submission, nowNs));
+        pending.removeIf(submission -> isOver(submission, nowNs));
         unsent.removeIf(submission -> submission.outcome.isDone());
         final long settledBytes = route.settledBytes();
         final long overdueNs = resendNs + route.roundTripNs();
-        for (final Submission<?> submission : pending.values()) {
+        pending.forEach(submission -> {
             if (submission.routeBytes > settledBytes) {
                 submission.sentNs = nowNs;
-            } else if (submission.sentBytes == submission.entry.length
+            } else if (submission.sentBytes == submission.entryLength()
                 && nowNs - submission.sentNs >= overdueNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
                 // Its entry may be among those that the leader had by then, and only wait to arrive and be applied.
                 submission.backlogIndex = Math.min(submission.backlogIndex, route.leaderIndex());
@@ -286,7 +305,7 @@ public final class Submissions {
                     schedule(submission);
                 }
             }
-        }
+        });
     }
 
     private boolean isOver(Submission<?> submission, long nowNs) {
@@ -311,10 +330,11 @@ public final class Submissions {
     }
 
     private void deliver(SessionMachine.Answer answer) {
-        final Submission<?> submission = answer.origin() == origin ? pending.remove(answer.ticket()) : null;
+        final Submission<?> submission = namedBy(answer.origin(), answer.ticket());
         if (submission == null) {
             return;
         }
+        pending.remove(submission);
         if (submission == opening) {
             opening.answer(answer.outcome());
             opened(opening.outcome.join());
@@ -339,7 +359,7 @@ public final class Submissions {
         if (submission.mayBeInSnapshot) {
             finish(submission, unknown);
         } else {
-            if (submission.sentBytes < submission.entry.length) {
+            if (submission.sentBytes < submission.entryLength()) {
                 unsent.remove(submission);
             }
             held.add(submission);
@@ -354,13 +374,16 @@ public final class Submissions {
 
     /** The state was replaced by a snapshot's. */
     public void restored() {
-        pending.values().forEach(submission -> submission.mayBeInSnapshot = true);
+        pending.forEach(submission -> submission.mayBeInSnapshot = true);
     }
 
     /** Takes nothing more, and answers all callers. */
     public void stop() {
         queue.stop();
-        Stream.of(early, held, pending.values()).flatMap(Collection::stream)
-            .forEach(submission -> submission.abandon(SubmitOutcome.Reason.STOPPED, SubmitOutcome.Cause.STOPPED));
+        final Consumer<Submission<?>> abandon =
+            submission -> submission.abandon(SubmitOutcome.Reason.STOPPED, SubmitOutcome.Cause.STOPPED);
+        early.forEach(abandon);
+        held.forEach(abandon);
+        pending.forEach(abandon);
     }
 }

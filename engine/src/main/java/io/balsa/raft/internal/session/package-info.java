@@ -6,6 +6,9 @@
  * {@code Streams} runs the member's ordered streams over the same way, and {@code SkippedCommands} tells the feed which
  * entries had no effect.
  *
+ * <p>A follower sends the entries of a cycle in one frame, an {@code EntryRun}, where its leader knows level 6. Nothing
+ * of that frame is stored, so the group's level may be lower. {@code SessionEntry} has the stored headers.
+ *
  * <p>The leader tells a follower whose callers wait of the commit at once, with its next entries or in an empty
  * AppendEntries behind them.
  *

@@ -92,7 +92,11 @@ public final class Stages {
 
     /** The time if the command that is offered now may be followed, else {@link #NOT_YET}. Any thread. */
     public long stamp() {
-        return wanting ? clock.getAsLong() : NOT_YET;
+        if (!wanting) {
+            return NOT_YET;
+        }
+        wanting = false; // or all that are offered before the loop sees this one would read the clock
+        return clock.getAsLong();
     }
 
     /** A command that was offered at {@code stamp} has been appended. */
@@ -101,6 +105,8 @@ public final class Stages {
             follow(atIndex, false);
             offeredNs = stamp;
             record(Stage.QUEUE, appendedNs - stamp);
+        } else if (index == 0 && !wanting) {
+            wanting = true; // the command with the stamp may have been refused
         }
     }
 

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Each step publishes what was written before it, hence the loop's state needs no lock, and what one call wrote the
- * next one sees, whatever threads make them. Where nobody watches it costs two writes to a word of one's own.
+ * next one sees, whatever threads make them. Calls come in batches: a call costs one compare-and-set, and
+ * waking the thread that watches is paid once for the batch.
  */
 public final class Baton {
     /** No call to take the loop from. */
@@ -30,17 +31,25 @@ public final class Baton {
     private long calls;
     private volatile @Nullable Thread resting;
     private volatile boolean watched;
+    private volatile boolean inBatch;
+    /** Only the thread that watches writes it. */
+    private volatile int looks;
 
     // ---- the thread that calls the state machine -------------------------------------------------------------------
 
-    /** A call begins. The owner only. */
-    public void enter() {
-        state.set(++calls); // a full fence: who watches says that it rests and then looks here
+    /** Calls follow, so the thread that watches must stay up until {@link #endBatch}. The owner only. */
+    public void beginBatch() {
+        inBatch = true; // a full fence: who watches says that it rests and then looks here
         final Thread watching = resting;
         if (watching != null) {
             resting = null;
             LockSupport.unpark(watching);
         }
+    }
+
+    /** A call of the batch begins. The owner only. */
+    public void enter() {
+        state.setRelease(++calls);
     }
 
     /** The call is over. Returns false when the loop was taken meanwhile: then leave the result and {@link #leave}. */
@@ -54,6 +63,16 @@ public final class Baton {
     }
 
     // ---- the owner -------------------------------------------------------------------------------------------------
+
+    /** The batch is over, also one that a former owner began. */
+    public void endBatch() {
+        inBatch = false;
+    }
+
+    /** Counts the calls of {@link #call}, by which the owner learns without a clock that time has passed. */
+    public int looks() {
+        return looks;
+    }
 
     /** Whether a call of a former owner has not been picked up yet. */
     public boolean isAway() {
@@ -83,14 +102,16 @@ public final class Baton {
     }
 
     /** The number of the call that the owner is in now, or {@link #FREE} for none that could be taken from. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread watches at a time
     public long call() {
+        looks++;
         return Math.max(state.get(), FREE);
     }
 
-    /** Waits until a call begins, if none is under way; at most for {@code timeoutNs}. */
+    /** Waits until a batch begins, if none is under way; at most for {@code timeoutNs}. */
     public void awaitCall(long timeoutNs) {
         resting = Thread.currentThread();
-        if (state.get() == FREE) {
+        if (!inBatch) {
             LockSupport.parkNanos(this, timeoutNs);
         }
         resting = null;

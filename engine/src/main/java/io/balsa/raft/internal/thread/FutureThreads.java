@@ -70,11 +70,13 @@ public final class FutureThreads implements Executor {
             task.run();
             return;
         }
-        dispatch();
+        if (!Wakeups.callsLater(this)) {
+            dispatch();
+        }
     }
 
     /** Returns once no task waits, or a thread of this pool will come for it. */
-    private void dispatch() {
+    void dispatch() {
         while (!callThread()) {
             if (living.get() == 0) {
                 final Runnable task = tasks.poll();
@@ -91,7 +93,7 @@ public final class FutureThreads implements Executor {
 
     /** Returns false if tasks wait and no thread could be started. */
     private boolean callThread() {
-        if (tasks.isEmpty() || !called.compareAndSet(false, true)) {
+        if (called.get() || tasks.isEmpty() || !called.compareAndSet(false, true)) {
             return true;
         }
         try {

@@ -25,6 +25,9 @@ public final class NodeThread {
     private final Object interrupts = new Object();
     private volatile boolean interrupting;
     private volatile Thread thread;
+    // These two belong to the thread itself.
+    private boolean isInRun;
+    private @Nullable Wakeups gathering;
 
     /** @param node whose thread this is */
     public NodeThread(Object node, String name, Runnable task) {
@@ -84,7 +87,7 @@ public final class NodeThread {
     /** The calling thread, whosever it is, goes into the program's code. */
     public static void enterUserCode() {
         final NodeThread own = current();
-        if (own != null) {
+        if (own != null && !own.isInRun) {
             own.inUserCode.lazySet(true);
         }
     }
@@ -95,11 +98,45 @@ public final class NodeThread {
      */
     public static void leaveUserCode() {
         final NodeThread own = current();
-        if (own != null) {
+        if (own != null && !own.isInRun) {
             own.inUserCode.set(false); // before the next look: either side of an interrupt sees the other
             own.awaitInterrupt();
         }
         Thread.interrupted();
+    }
+
+    /**
+     * Counts the calling thread as in the program's code until {@link #leaveRun}, so a run of calls shares one fence.
+     * Between those calls the thread must use neither files nor sockets.
+     */
+    public static void enterRun() {
+        final NodeThread own = current();
+        if (own != null) {
+            enterUserCode();
+            own.isInRun = true;
+        }
+    }
+
+    public static void leaveRun() {
+        final NodeThread own = current();
+        if (own != null) {
+            own.isInRun = false;
+            own.gathering = null;
+            leaveUserCode();
+        }
+    }
+
+    /** Returns where the calling thread gathers its wake-ups, or null. */
+    static @Nullable Wakeups gathering() {
+        final NodeThread own = current();
+        return own == null ? null : own.gathering;
+    }
+
+    static void gatherIn(@Nullable Wakeups wakeups) {
+        final NodeThread own = current();
+        if (own != null) {
+            own.gathering = wakeups;
+        }
     }
 
     /** Any thread. */

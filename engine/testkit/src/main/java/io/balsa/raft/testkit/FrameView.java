@@ -10,6 +10,7 @@ import io.balsa.raft.wire.ClockDecoder;
 import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.ForwardRefusalDecoder;
+import io.balsa.raft.wire.ForwardRunDecoder;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.InstallSnapshotDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -145,8 +146,8 @@ public final class FrameView {
                 term = 0;
             }
             case ChangeRequestDecoder.TEMPLATE_ID, ChangeAnswerDecoder.TEMPLATE_ID,
-                ForwardRefusalDecoder.TEMPLATE_ID -> {
-                kind = Kind.FORWARD; // of a change of members, or an answer
+                ForwardRunDecoder.TEMPLATE_ID, ForwardRefusalDecoder.TEMPLATE_ID -> {
+                kind = Kind.FORWARD; // of a change of members, of several entries, or an answer
                 address(envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH));
                 term = 0;
             }
@@ -233,6 +234,7 @@ public final class FrameView {
             case FORWARD -> switch (header.templateId()) {
                 case ChangeRequestDecoder.TEMPLATE_ID -> "ChangeRequest";
                 case ChangeAnswerDecoder.TEMPLATE_ID -> "ChangeAnswer";
+                case ForwardRunDecoder.TEMPLATE_ID -> "ForwardRun";
                 case ForwardRefusalDecoder.TEMPLATE_ID -> "ForwardRefusal";
                 default -> "Forward " + forward.ticket() + " from byte " + forward.partOffset();
             };

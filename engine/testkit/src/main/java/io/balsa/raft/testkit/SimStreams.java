@@ -36,6 +36,7 @@ final class SimStreams<R> implements SimWorkload<R> {
     private static final int RECOVERY = 100;
     /** The first byte of an ordered command's entry. */
     private static final byte ORDERED = 3;
+    private static final byte SHORT_ORDERED = 6;
 
     private final SimWorld<R> world;
     private final Plan plan;
@@ -103,7 +104,9 @@ final class SimStreams<R> implements SimWorkload<R> {
     @Override
     public void onFirstApplied(SimNode<R> node, long index, long content) {
         final LogEntry entry = world.committed().get(index);
-        if (entry.kind() == RaftLog.SESSION && entry.command()[0] == ORDERED) { // other clients may send equal bytes
+        // Other clients may send equal bytes.
+        if (entry.kind() == RaftLog.SESSION
+            && (entry.command()[0] == ORDERED || entry.command()[0] == SHORT_ORDERED)) {
             order.onFirstApplied(index, content);
         }
     }

@@ -1,0 +1,78 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.function.LongSupplier;
+
+import io.balsa.raft.internal.thread.Baton;
+
+/**
+ * Times the calls of the state machine in laps, since a reading of the clock costs more than a short command. A batch
+ * begins with a lap of one call, and each quick lap doubles the next. A look of the watching thread ends a lap early,
+ * which bounds the lap when commands turn slow. Without such a thread each call is a lap.
+ */
+final class Stopwatch {
+    private static final int MOST_CALLS = 16;
+    /** A lap is quick while the budget holds so many of it. */
+    private static final int LAPS_IN_BUDGET = 8;
+
+    private final LongSupplier clock;
+    private final Baton baton;
+    private final long budgetNs;
+    private long deadlineNs;
+    private long readNs;
+    private int lapCalls;
+    private int callsLeft;
+    private int looks;
+
+    Stopwatch(LongSupplier clock, Baton baton, long budgetNs) {
+        this.clock = clock;
+        this.baton = baton;
+        this.budgetNs = budgetNs;
+    }
+
+    void beginBatch() {
+        lapCalls = 1;
+        beginLap();
+        deadlineNs = readNs + budgetNs;
+    }
+
+    /** Gives the next call a lap of its own. */
+    void timeNextAlone() {
+        lapCalls = 1;
+        callsLeft = 0;
+    }
+
+    /** Returns when the lap of the call that begins now began. */
+    long beforeCall() {
+        if (callsLeft == 0 || looks != baton.looks()) {
+            beginLap();
+        }
+        return readNs;
+    }
+
+    /** Returns the time if the call has ended its lap, and otherwise when that lap began. */
+    long afterCall() {
+        if (--callsLeft == 0 || looks != baton.looks()) {
+            final long beganNs = readNs;
+            readNs = clock.getAsLong();
+            callsLeft = 0;
+            lapCalls = baton.isWatched() && readNs - beganNs < budgetNs / LAPS_IN_BUDGET
+                ? Math.min(2 * lapCalls, MOST_CALLS) : 1;
+        }
+        return readNs;
+    }
+
+    boolean hasTimeLeft() {
+        return readNs - deadlineNs < 0;
+    }
+
+    /** Whether the last lap of this batch was quick. */
+    boolean areCallsQuick() {
+        return lapCalls > 1;
+    }
+
+    private void beginLap() {
+        looks = baton.looks();
+        readNs = clock.getAsLong();
+        callsLeft = lapCalls;
+    }
+}

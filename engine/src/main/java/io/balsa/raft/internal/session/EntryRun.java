@@ -1,0 +1,82 @@
+package io.balsa.raft.internal.session;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Queues session entries in one array, as a ForwardRun carries them: each behind its length, in 4 bytes. */
+final class EntryRun {
+    private static final int LENGTH_BYTES = Integer.BYTES;
+
+    private final UnsafeBuffer buffer;
+    private int first;
+    private int end;
+
+    /** Takes over an array whose entries reach up to {@code end}. */
+    EntryRun(byte[] bytes, int end) {
+        buffer = new UnsafeBuffer(bytes);
+        this.end = end;
+    }
+
+    /** Returns a run with a copy of one entry. */
+    static EntryRun of(DirectBuffer source, int offset, int length) {
+        final EntryRun run = new EntryRun(new byte[LENGTH_BYTES + length], LENGTH_BYTES + length);
+        run.buffer.putInt(0, length, LITTLE_ENDIAN);
+        run.buffer.putBytes(LENGTH_BYTES, source, offset, length);
+        return run;
+    }
+
+    /** Returns the number of entries in these bytes; 0 if one is cut off, malformed or longer than {@code longest}. */
+    static int count(DirectBuffer source, int offset, int end, int longest, SessionEntry reader) {
+        int count = 0;
+        for (int at = offset; at < end; count++) {
+            final int length = end - at >= LENGTH_BYTES ? source.getInt(at, LITTLE_ENDIAN) : -1;
+            at += LENGTH_BYTES;
+            if (length < 0 || length > Math.min(longest, end - at) || !reader.wrap(source, at, length).isWellFormed()) {
+                return 0;
+            }
+            at += length;
+        }
+        return count;
+    }
+
+    boolean isEmpty() {
+        return first == end;
+    }
+
+    boolean hasRoomFor(int length) {
+        return LENGTH_BYTES + length <= buffer.capacity() - end;
+    }
+
+    void add(byte[] source, int offset, int length) {
+        buffer.putInt(end, length, LITTLE_ENDIAN);
+        buffer.putBytes(end + LENGTH_BYTES, source, offset, length);
+        end += LENGTH_BYTES + length;
+    }
+
+    DirectBuffer bytes() {
+        return buffer;
+    }
+
+    int end() {
+        return end;
+    }
+
+    int firstOffset() {
+        return first + LENGTH_BYTES;
+    }
+
+    int firstLength() {
+        return buffer.getInt(first, LITTLE_ENDIAN);
+    }
+
+    void removeFirst() {
+        first = firstOffset() + firstLength();
+    }
+
+    void clear() {
+        first = 0;
+        end = 0;
+    }
+}
