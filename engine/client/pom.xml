@@ -14,8 +14,6 @@
     <module.name>io.balsa.client</module.name>
     <sbe.schema>src/main/sbe/client.xml</sbe.schema>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.client</signatures.packages>
-    <!-- until .ci/signatures/record has run on a commit that has this module -->
-    <signatures.skip>true</signatures.skip>
   </properties>
 
   <dependencies>
