@@ -127,7 +127,7 @@ final class JobsRecorder {
 
     private void awaitSnapshot() throws IOException {
         while (true) {
-            try (Stream<Path> files = Files.walk(dir)) {
+            try (Stream<Path> files = Files.list(dir.resolve("c0/snapshots"))) { // a walk trips over renamed files
                 if (files.anyMatch(file -> file.toString().endsWith(".snapshot"))) {
                     return;
                 }

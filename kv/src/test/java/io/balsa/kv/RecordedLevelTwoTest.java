@@ -14,24 +14,32 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.server.RespSocket;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Opens a group and a backup of commit 98f7ee6 that hold all types, expiries, sessions, users and changed members. */
+/** Opens groups and backups from level 2 on that hold all types, expiries, sessions, users and changed members. */
+@ParameterizedClass
+@CsvSource({"98f7ee6, 2", "fcb8a450, 5"})
 @Timeout(120)
 class RecordedLevelTwoTest {
-    private static final Path RECORDED = Path.of("src/test/resources/98f7ee6");
-
+    @Parameter(0)
+    private String commit;
+    @Parameter(1)
+    private int level;
     @TempDir
     private Path dir;
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream archive = Files.newInputStream(RECORDED.resolve("level-2"))) {
+        try (InputStream archive = Files.newInputStream(recorded("level-" + level))) {
             DirectoryArchive.unpack(archive, dir);
         }
     }
@@ -44,13 +52,14 @@ class RecordedLevelTwoTest {
             assertEquals(List.of(0, 1, 2), group.nodes.get(1).status().members().membership().members().stream()
                 .map(Membership.Member::id).toList());
 
-            final Set<String> missing = new TreeSet<>(Files.readAllLines(RECORDED.resolve("names.txt")));
+            final Set<String> missing = new TreeSet<>(Files.readAllLines(recorded("names.txt")));
             final long deadlineNs = System.nanoTime() + LevelTwoGroup.PATIENCE.toNanos();
             while (!missing.isEmpty() && System.nanoTime() - deadlineNs < 0) { // the monitors sample at intervals
                 missing.removeAll(group.names());
                 LockSupport.parkNanos(50_000_000);
             }
             assertEquals(Set.of(), missing);
+            assertWritesMore(group);
         }
     }
 
@@ -60,11 +69,26 @@ class RecordedLevelTwoTest {
             Backup.restore(dir.resolve("backup"), Map.of(0, dir.resolve("restored/0")), group.members, "restored");
             group.start(dir.resolve("restored"), false);
             assertReplies(group, 0);
+            assertWritesMore(group);
         }
     }
 
-    private static void assertReplies(LevelTwoGroup group, int node) throws IOException {
-        final List<String> lines = Files.readAllLines(RECORDED.resolve("level-2-replies.txt"));
+    private Path recorded(String name) {
+        return Path.of("src/test/resources", commit, name);
+    }
+
+    private void assertWritesMore(LevelTwoGroup group) throws IOException {
+        try (RespSocket client = group.client(0)) {
+            assertEquals(3L, client.ask("RPUSH", "snapshot:list", "d"));
+            if (level >= Levels.STREAMS) {
+                assertEquals("9-10", client.ask("XADD", "snapshot:emptied", "9-*", "a", "b"), "behind its last id");
+            }
+        }
+        assertEquals(level, group.nodes.getFirst().status().members().membership().level(), "the level stays");
+    }
+
+    private void assertReplies(LevelTwoGroup group, int node) throws IOException {
+        final List<String> lines = Files.readAllLines(recorded("level-" + level + "-replies.txt"));
         assertFalse(lines.isEmpty());
         try (RespSocket client = group.client(node)) {
             assertEquals("+OK", client.ask("READONLY"));

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 @ParameterizedClass
-@ValueSource(strings = {"f1143fa", "98f7ee6"})
+@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
 class RecordedStoreTest {
     private static final int NODES = 3;
     private static final Pattern VOTE = Pattern.compile("vote: .* term (\\d+) votedFor .*");

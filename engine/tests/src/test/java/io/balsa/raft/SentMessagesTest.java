@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class SentMessagesTest {
     private static final int HEADER = 8;
 
-    private final List<String> recorded = Stream.concat(recorded("f1143fa"), recorded("98f7ee6")).toList();
+    private final List<String> recorded =
+        Stream.of("f1143fa", "98f7ee6", "fcb8a450").flatMap(SentMessagesTest::recorded).toList();
 
     private static Stream<String> recorded(String commit) {
         try (InputStream lines = SentMessagesTest.class.getResourceAsStream("/" + commit + "/messages.txt")) {
@@ -32,10 +33,11 @@ class SentMessagesTest {
     @Test
     @DisplayName("each recorded message is read to the same values")
     void theyAreReadAsBefore() {
-        assertEquals(10 + 7, recorded.size());
+        assertEquals(10 + 7 + 13, recorded.size());
         for (final String line : recorded) {
             final String[] words = line.split(" ", 3);
-            final List<String> now = fields(LevelTwoMessages.read(new UnsafeBuffer(HexFormat.of().parseHex(words[1]))));
+            final List<String> now =
+                fields(LevelFiveMessages.read(new UnsafeBuffer(HexFormat.of().parseHex(words[1]))));
             assertTrue(now.containsAll(fields(words[2])), () -> words[0] + ": " + words[2] + " is read as " + now);
         }
     }
@@ -53,7 +55,8 @@ class SentMessagesTest {
     @DisplayName("each message is written so that programs of those commits read the same values")
     void theyAreWrittenSoThatFormerProgramsReadThem() {
         final List<String> written =
-            Stream.concat(SentMessages.written().stream(), LevelTwoMessages.written().stream()).toList();
+            Stream.of(SentMessages.written(), LevelTwoMessages.written(), LevelFiveMessages.written())
+                .flatMap(List::stream).toList();
         assertEquals(recorded.size(), written.size());
         for (int i = 0; i < recorded.size(); i++) {
             final UnsafeBuffer before = bytes(recorded.get(i));

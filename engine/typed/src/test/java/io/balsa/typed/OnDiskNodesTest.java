@@ -7,10 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,10 +32,11 @@ import io.balsa.node.Restore;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.Sum.Add;
+import io.balsa.typed.Sum.Commit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,65 +51,6 @@ class OnDiskNodesTest {
     private Path dir;
     private final Map<Integer, String> alone = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2));
     private final AtomicReference<Commit> database = new AtomicReference<>(Commit.EMPTY);
-
-    record Add(long amount) {
-    }
-
-    private record Commit(Optional<byte[]> mark, long sum) {
-        static final Commit EMPTY = new Commit(Optional.empty(), 0);
-    }
-
-    /** Keeps a sum in a database that outlives it. */
-    private static final class Sum implements TypedOnDisk<Add, Long> {
-        private final AtomicReference<Commit> database;
-        private long sum;
-        private int applied;
-
-        Sum(AtomicReference<Commit> database) {
-            this.database = database;
-        }
-
-        @Override
-        public Long apply(Add command) {
-            applied++;
-            sum += command.amount();
-            return sum;
-        }
-
-        @Override
-        public long stateHash() {
-            return sum + 1;
-        }
-
-        @Override
-        public Optional<byte[]> open() {
-            sum = database.get().sum();
-            return database.get().mark();
-        }
-
-        @Override
-        public Force checkpoint(byte[] mark) {
-            database.set(new Commit(Optional.of(mark), sum));
-            return () -> {};
-        }
-
-        @Override
-        public void clear() {
-            database.set(Commit.EMPTY);
-            sum = 0;
-        }
-
-        @Override
-        public StateMachine.View freeze() {
-            final long frozen = database.get().sum();
-            return out -> new DataOutputStream(out).writeLong(frozen);
-        }
-
-        @Override
-        public void restore(InputStream state) throws IOException {
-            sum += new DataInputStream(state).readLong();
-        }
-    }
 
     private static BalsaNode small(BalsaNode member) {
         return member.log(new MmapConfig(1 << 20, 1 << 20))

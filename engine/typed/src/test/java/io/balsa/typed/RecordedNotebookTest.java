@@ -17,20 +17,28 @@ import io.balsa.typed.Notebook.Entry;
 import io.balsa.typed.Notebook.Note;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the directory of a typed member of commit 98f7ee6, and writes the same CBOR. */
+/** Opens the directory of a typed member of each older commit, and writes the same CBOR. */
 class RecordedNotebookTest {
-    private static final Path RECORDED = Path.of("src/test/resources/98f7ee6");
+    private static final Path RECORDED = Path.of("src/test/resources");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @Test
     void valuesAreWrittenAsBefore() throws IOException {
-        assertEquals(Files.readAllLines(RECORDED.resolve("values.txt")), Notebook.written());
+        assertEquals(Files.readAllLines(RECORDED.resolve("98f7ee6/values.txt")), Notebook.written());
     }
 
     @Test
-    void valuesTimesAndSessionsComeBackFromSnapshotAndLog(@TempDir Path dir) throws IOException {
-        try (InputStream archive = Files.newInputStream(RECORDED.resolve("member"))) {
+    void exactValuesAreWrittenAndReadAsBefore() throws IOException {
+        assertEquals(Files.readAllLines(RECORDED.resolve("fcb8a450/values.txt")), ExactValues.written());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"98f7ee6", "fcb8a450"})
+    void valuesTimesAndSessionsComeBackFromSnapshotAndLog(String commit, @TempDir Path dir) throws IOException {
+        try (InputStream archive = Files.newInputStream(RECORDED.resolve(commit + "/member"))) {
             DirectoryArchive.unpack(archive, dir);
         }
         final Notebook book = new Notebook();

@@ -102,7 +102,7 @@ final class CommandLinesTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/98f7ee6/options.txt")
+    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt"})
     void keepsTheRecordedOptions(String line) {
         CommandLine command = Main.commandLine();
         for (final String word : line.substring("balsa ".length()).split(" ")) {
@@ -116,10 +116,11 @@ final class CommandLinesTest {
         }
     }
 
-    @Test
-    void keepsTheRecordedSettingsAndExitStatuses() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"98f7ee6", "fcb8a450"})
+    void keepsTheRecordedSettingsAndExitStatuses(String commit) throws Exception {
         final List<String> now = NodeNames.written();
-        for (final String line : Files.readAllLines(Path.of("src/test/resources/98f7ee6/settings.txt"))) {
+        for (final String line : Files.readAllLines(Path.of("src/test/resources", commit, "settings.txt"))) {
             assertTrue(now.contains(line), line);
         }
     }

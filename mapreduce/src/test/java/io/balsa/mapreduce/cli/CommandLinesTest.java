@@ -17,7 +17,7 @@ final class CommandLinesTest {
         + "--encoding windows-1252 -D NAME=VALUE";
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/98f7ee6/options.txt")
+    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt"})
     void keepsTheRecordedOptions(String line) {
         CommandLine command = Main.commandLine();
         for (final String word : line.substring("mr ".length()).split(" ")) {

@@ -46,7 +46,7 @@ final class CoordinatorDirectoryTest {
     private Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"f1143fa", "98f7ee6"})
+    @ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
     void anOlderDirectoryMovesAndIsUpgradedWithItsClusterId(String commit) throws IOException {
         final String clusterId = unpack(commit);
         try (CoordinatorNode node = start(RECORDED, Optional.of(raft), OptionalLong.empty());

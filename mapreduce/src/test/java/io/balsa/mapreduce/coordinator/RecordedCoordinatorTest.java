@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 @ParameterizedClass
-@ValueSource(strings = {"f1143fa", "98f7ee6"})
+@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
 class RecordedCoordinatorTest {
     private static final long DONE = 0xD0E;
     private static final long HALF = 0xB0B;

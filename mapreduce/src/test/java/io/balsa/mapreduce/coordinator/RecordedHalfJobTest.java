@@ -1,42 +1,75 @@
 package io.balsa.mapreduce.coordinator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.balsa.mapreduce.Texts;
+import io.balsa.mapreduce.data.StoredPlan;
 import io.balsa.mapreduce.data.Tasks;
+import io.balsa.mapreduce.task.FileStamp;
+import io.balsa.mapreduce.task.InputSize;
+import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.mapreduce.task.Split;
+import io.balsa.mapreduce.wire.EncodedSpec;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A job whose first map ran on commit 98f7ee6 ends with its splits and files. {@code .ci/formats/record} makes it. */
+/** A job whose first map ran on an older commit ends with its splits and files. {@code .ci/formats} makes it. */
 @Timeout(60)
 final class RecordedHalfJobTest {
     /** The recorded paths are relative. */
     private static final Path DIR = Path.of("target/recorded-half-job");
 
-    @Test
-    void itsOldRunsAreMergedWithNewOnes() throws Exception {
+    private static void unpack(String commit) throws IOException {
         for (final Path left : Texts.allFiles(DIR)) {
             Files.delete(left);
         }
-        try (InputStream archive = RecordedHalfJobTest.class.getResourceAsStream("/98f7ee6/half-job")) {
+        try (InputStream archive = RecordedHalfJobTest.class.getResourceAsStream("/" + commit + "/half-job")) {
             DirectoryArchive.unpack(archive, DIR);
         }
+    }
+
+    private static Request command(int number) throws IOException {
+        return RequestCodec.decode(Files.readAllBytes(DIR.resolve("command-" + number)));
+    }
+
+    @Test
+    void aStoredPlanHasItsPackedSplitsAndStamps() throws IOException {
+        unpack("fcb8a450");
+        final EncodedSpec spec = assertInstanceOf(Request.Submit.class, command(0)).spec();
+        final StoredPlan plan = spec.plan().orElseThrow();
+        assertEquals(new InputSize(5, 14), plan.input());
+        assertEquals(List.of(new Split(DIR + "/in-0", 0, 4, Optional.of(new FileStamp(4, 11, 12, 13, 14, 15))),
+            new Split(DIR + "/in-1", 0, 2, Optional.of(new FileStamp(2, 11, 12, 13, 14, 15)))),
+            plan.read(JobFiles.submittedDir(spec.decode(), Play.JOB), 0).splits());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"98f7ee6", "fcb8a450"})
+    void itsOldRunsAreMergedWithNewOnes(String commit) throws Exception {
+        unpack(commit);
         try (Coordinator coordinator = Coordinator.inProcess()) {
             for (int i = 0; i < 3; i++) {
-                coordinator.ask(RequestCodec.decode(Files.readAllBytes(DIR.resolve("command-" + i)))).join();
+                coordinator.ask(command(i)).join();
             }
             try (Worker worker = new Worker(coordinator, new Tasks(), CpuPermits.ofThisMachine(), 1)) {
                 worker.run();

@@ -77,9 +77,13 @@ final class JobMessages {
 
     /** Name and bytes of each message. */
     static List<String> written() {
+        return lines(requests(), answers());
+    }
+
+    static List<String> lines(Map<String, Request> requests, Map<String, Answer> answers) {
         final List<String> lines = new ArrayList<>();
-        requests().forEach((name, request) -> lines.add(line(name, RequestCodec.encode(request))));
-        answers().forEach((name, answer) -> lines.add(line(name, AnswerCodec.encode(answer))));
+        requests.forEach((name, request) -> lines.add(line(name, RequestCodec.encode(request))));
+        answers.forEach((name, answer) -> lines.add(line(name, AnswerCodec.encode(answer))));
         return lines;
     }
 

@@ -3,36 +3,51 @@ package io.balsa.mapreduce.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Requests and answers as commit f1143fa wrote them. {@code .ci/formats/record} makes them again. */
+/** Requests and answers as older commits wrote them. {@code .ci/formats/record} makes them again. */
+@ParameterizedClass(name = "{0}")
+@MethodSource("commits")
 class JobMessagesTest {
-    private static List<String> recorded() throws IOException {
-        try (InputStream lines = JobMessagesTest.class.getResourceAsStream("/f1143fa/messages.txt")) {
-            return new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        }
+    private final List<String> recorded;
+    private final Map<String, Request> requests;
+    private final Map<String, Answer> answers;
+
+    JobMessagesTest(String commit, Map<String, Request> requests, Map<String, Answer> answers) throws IOException {
+        recorded = Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt"));
+        this.requests = requests;
+        this.answers = answers;
+    }
+
+    static List<Arguments> commits() {
+        return List.of(Arguments.of("f1143fa", JobMessages.requests(), JobMessages.answers()),
+            Arguments.of("fcb8a450", PlannedJobMessages.requests(), PlannedJobMessages.answers()));
     }
 
     @Test
-    void theyAreWrittenAsBefore() throws IOException {
-        assertEquals(String.join("\n", recorded()), String.join("\n", JobMessages.written()));
+    void theyAreWrittenAsBefore() {
+        assertEquals(String.join("\n", recorded), String.join("\n", JobMessages.lines(requests, answers)));
     }
 
     @Test
-    void recordedOnesAreReadToTheSameValues() throws IOException {
+    void recordedOnesAreReadToTheSameValues() {
         final Map<String, byte[]> messages = new LinkedHashMap<>();
-        recorded().forEach(line -> messages.put(line.split(" ")[0], HexFormat.of().parseHex(line.split(" ")[1])));
-        JobMessages.requests()
-            .forEach((name, request) -> assertEquals(request, RequestCodec.decode(messages.remove(name)), name));
-        JobMessages.answers()
-            .forEach((name, answer) -> assertEquals(answer, AnswerCodec.decode(messages.remove(name)), name));
+        for (final String line : recorded) {
+            final String[] words = line.split(" ", 2);
+            messages.put(words[0], HexFormat.of().parseHex(words[1]));
+        }
+        requests.forEach((name, request) -> assertEquals(request, RequestCodec.decode(messages.remove(name)), name));
+        answers.forEach((name, answer) -> assertEquals(answer, AnswerCodec.decode(messages.remove(name)), name));
         assertEquals(Map.of(), messages);
     }
 }

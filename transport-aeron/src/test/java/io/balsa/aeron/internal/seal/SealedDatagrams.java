@@ -26,23 +26,28 @@ final class SealedDatagrams {
         return HandshakeKey.of(ClusterKey.parse("Q".repeat(43) + "=")).getFirst();
     }
 
-    static Session endThatSends(int kind) {
-        return new Session(key(), OF_RAFT, kind, new Session.Scratch(), Session.KEY_BUDGET);
+    static Session endThatSends(HandshakeKey key, int kind) {
+        return new Session(key, OF_RAFT, kind, new Session.Scratch(), Session.KEY_BUDGET);
     }
 
     static List<String> written() {
-        final Session initiator = endThatSends(Envelope.DATA);
-        final Session responder = endThatSends(Envelope.REPLY);
+        return writtenWith(key(), "");
+    }
+
+    /** @param head begins each datagram that has a content */
+    static List<String> writtenWith(HandshakeKey key, String head) {
+        final Session initiator = endThatSends(key, Envelope.DATA);
+        final Session responder = endThatSends(key, Envelope.REPLY);
         return List.of(
-            line("hello", key().sign(HELLO, Envelope.HELLO)),
-            line("challenge-raft", key().sign(OF_RAFT, Envelope.CHALLENGE)),
-            line("challenge-snapshots", key().sign(OF_SNAPSHOTS, Envelope.CHALLENGE)),
-            line("challenge-link", key().sign(OF_LINK, Envelope.CHALLENGE)),
-            line("confirm", key().sign(OF_RAFT, Envelope.CONFIRM)),
+            line("hello", key.sign(HELLO, Envelope.HELLO)),
+            line("challenge-raft", key.sign(OF_RAFT, Envelope.CHALLENGE)),
+            line("challenge-snapshots", key.sign(OF_SNAPSHOTS, Envelope.CHALLENGE)),
+            line("challenge-link", key.sign(OF_LINK, Envelope.CHALLENGE)),
+            line("confirm", key.sign(OF_RAFT, Envelope.CONFIRM)),
             line("reply-1", responder.seal(UTF_8.encode(""))),
-            line("data-1", initiator.seal(UTF_8.encode("one"))),
-            line("data-2", initiator.seal(UTF_8.encode("two"))),
-            line("reply-2", responder.seal(UTF_8.encode("three"))));
+            line("data-1", initiator.seal(UTF_8.encode(head + "one"))),
+            line("data-2", initiator.seal(UTF_8.encode(head + "two"))),
+            line("reply-2", responder.seal(UTF_8.encode(head + "three"))));
     }
 
     private static Handshake challenge(PortName port) {

@@ -13,18 +13,26 @@ import java.util.List;
 import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reads and writes the handshake and the sealed datagrams of commit 98f7ee6. */
+/** Reads and writes the handshake and the sealed datagrams of older commits, under a cluster key and a client key. */
+@ParameterizedClass
+@CsvSource({"98f7ee6/datagrams.txt, false", "fcb8a450/client-datagrams.txt, true"})
 class SealedDatagramsTest {
     private final List<String> recorded;
+    private final HandshakeKey key;
+    private final String head;
 
-    SealedDatagramsTest() throws IOException {
-        recorded = Files.readAllLines(Path.of("src/test/resources/98f7ee6/datagrams.txt"));
+    SealedDatagramsTest(String file, boolean ofClient) throws IOException {
+        recorded = Files.readAllLines(Path.of("src/test/resources", file));
+        key = ofClient ? ClientDatagrams.key() : SealedDatagrams.key();
+        head = ofClient ? ClientDatagrams.HEAD : "";
     }
 
     @Test
     void datagramsAreWrittenAsBefore() {
-        assertEquals(recorded, SealedDatagrams.written());
+        assertEquals(recorded, SealedDatagrams.writtenWith(key, head));
     }
 
     @Test
@@ -38,14 +46,14 @@ class SealedDatagramsTest {
 
     @Test
     void theRecordedSessionOpensInBothDirections() {
-        final Session initiator = SealedDatagrams.endThatSends(Envelope.DATA);
-        final Session responder = SealedDatagrams.endThatSends(Envelope.REPLY);
-        assertEquals(List.of("", "one", "two", "three"), List.of(opened(initiator, "reply-1"),
+        final Session initiator = SealedDatagrams.endThatSends(key, Envelope.DATA);
+        final Session responder = SealedDatagrams.endThatSends(key, Envelope.REPLY);
+        assertEquals(List.of("", head + "one", head + "two", head + "three"), List.of(opened(initiator, "reply-1"),
             opened(responder, "data-1"), opened(responder, "data-2"), opened(initiator, "reply-2")));
     }
 
     private void assertSigned(String name, int kind, Handshake handshake) {
-        assertTrue(SealedDatagrams.key().hasSigned(received(name)), name);
+        assertTrue(key.hasSigned(received(name)), name);
         assertEquals(kind, Envelope.kind(received(name)));
         assertEquals(handshake, Handshake.read(received(name)));
     }

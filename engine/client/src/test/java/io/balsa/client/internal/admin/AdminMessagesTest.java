@@ -1,48 +1,28 @@
 package io.balsa.client.internal.admin;
 
+import static io.balsa.client.internal.admin.SentAdminMessages.CHANGES;
+import static io.balsa.client.internal.admin.SentAdminMessages.OFFER;
+import static io.balsa.client.internal.admin.SentAdminMessages.SURVEY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientGrant.Right;
 import io.balsa.client.internal.PortOperation;
 import io.balsa.raft.Change;
-import io.balsa.raft.ChangeFence;
-import io.balsa.raft.RaftStatus;
-import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.Levels;
-import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The messages of administration come back equal, and damaged ones are refused. */
 class AdminMessagesTest {
-    private static final Membership.Entry MEMBERS = new Membership.Entry(40, new Membership(Levels.LEADER_POLICY,
-        List.of(new Membership.Member(1, true, false, false, 41, "a:1", 2)), Duration.ofMillis(42)));
-    private static final Survey SURVEY = new Survey(new ChangeFence(43, 44, 45), new RaftStatus(1, Role.LEADER, 2, 3,
-        4, 5, 6, 7, true, 8, Durability.MEMORY_QUORUM, Optional.of("trouble"), 9,
-        List.of(new RaftStatus.Peer(10, 11, 12, true, false, "é:1"), new RaftStatus.Peer(13, 14, 15, false, true, "")),
-        16, 17, new RaftStatus.Snapshots(18, 19, 20, 21, true, 22, 23, Optional.of("full")),
-        new RaftStatus.StateCheck(24, 25, 26, 27, Optional.of("differs")), new RaftStatus.SlowApplies(28, 29),
-        List.of(new RaftStatus.Stage("queue", 30, 31, 32, 33)), Optional.empty(), MEMBERS, false));
-    private static final BackupOffer OFFER = new BackupOffer(1, new Snapshot(2, 3, 4, 5, 6), MEMBERS);
-    private static final List<WantedChange> CHANGES = Stream.<WantedChange>concat(
-        Stream.of(Change.add(1, "a:1"), Change.addLearner(2, "b:2"), Change.replace(3, 4, "c:3"), Change.remove(5),
-            Change.move(6, "d:4"), Change.cancel(), Change.upgrade()).map(WantedChange.OfMembers::new),
-        Stream.of(AdminLab.lease(250), new WantedChange.OfPriorities(Map.of(0, 255, 7, 1)))).toList();
-
     @Test
     void eachComesBackEqual() {
         assertEquals(SURVEY, Survey.decode(SURVEY.encode()));

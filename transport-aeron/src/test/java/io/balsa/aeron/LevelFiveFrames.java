@@ -1,0 +1,33 @@
+package io.balsa.aeron;
+
+import java.util.HexFormat;
+import java.util.List;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Writes a receiver's report, and what is derived from a client key, as lines of text. {@code .ci/formats} compiles
+ * this class against commit fcb8a450 as well, so it uses what both have.
+ */
+final class LevelFiveFrames {
+    static final List<Long> ARRIVED = List.of(100L, 190L, 255L, 256L, 300L);
+
+    private LevelFiveFrames() {
+    }
+
+    static List<String> written() {
+        final Report report = new Report();
+        ARRIVED.forEach(report::add);
+        report.heldNs = 11;
+        report.rebuilt = 12;
+        report.longestTerm = 13;
+        final byte[] bytes = new byte[Report.LENGTH];
+        report.write(new UnsafeBuffer(bytes), 0);
+
+        final ClientKey key = ClientKey.parse("Q".repeat(43) + "=");
+        return List.of("report " + HexFormat.of().formatHex(bytes),
+            "client-fingerprint " + key.fingerprint(),
+            "client-stream " + Integer.toHexString(key.stream()),
+            "client-secret " + HexFormat.of().formatHex(key.sealSecret()));
+    }
+}
