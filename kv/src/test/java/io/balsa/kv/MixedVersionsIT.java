@@ -1,21 +1,27 @@
 package io.balsa.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClusterKey;
@@ -36,8 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Processes of an earlier commit, built from the history, and of today's version serve in one group, lead in turn, send
- * each other snapshots, and start on each other's directories. With f1143fa that lasts until the group is upgraded to
- * formats that it refuses.
+ * each other snapshots, and start on each other's directories. That lasts until the group is upgraded to formats that
+ * the earlier commit refuses.
  */
 @Tag("processes")
 @Timeout(600)
@@ -45,8 +51,10 @@ class MixedVersionsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String[] EAGER = {"--election-timeout", "300ms", "--heartbeat", "50ms"};
     private static final String[] PATIENT = {"--election-timeout", "3s", "--heartbeat", "50ms"};
+    private static final String[] SHORT_LOG = {"--log-segment", "16MiB", "--snapshot-every", "0", "--keep-log", "0"};
     private static final int NO_HISTORY = 69;
     private static final int KEYS = 20;
+    private static final int PIPELINE = 64;
     /** The nodes compare digests of their states every so many entries. */
     private static final int DIGEST_EVERY = 1_024;
 
@@ -137,42 +145,199 @@ class MixedVersionsIT {
     @DisplayName("98f7ee6 and today's version exchange large values, snapshots, leadership and directories")
     void levelTwoServesInOneGroup(boolean sealed) throws Exception {
         buildTheFormerVersion("98f7ee6");
-        final List<String> options =
-            new ArrayList<>(List.of("--log-segment", "16MiB", "--snapshot-every", "0", "--keep-log", "0"));
-        if (sealed) {
-            ClusterKey.generate().write(dir.resolve("key"));
-            options.addAll(List.of("--cluster-key-file", dir.resolve("key").toString()));
-        }
-        try (ProcessCluster started = new ProcessCluster(3, dir, options.toArray(String[]::new))) {
+        try (ProcessCluster started = new ProcessCluster(3, dir, options(sealed))) {
             cluster = started;
-            cluster.runs(0, former);
-            for (int node = 0; node < 3; node++) {
-                cluster.start(node, PATIENT);
-            }
-            for (int node = 0; node < 3; node++) {
-                cluster.awaitNumber(node, "level", 2, PATIENCE);
-            }
-            open();
-            leadsAndRebuilds(0, 1); // the former version, of which there is one
-
-            cluster.runs(2, former);
-            restart(2, PATIENT); // on a directory of today's
-            leadsAndRebuilds(1, 2); // today's, of which there is one
-
-            handOver(2);
-            cluster.runsTodays(0);
-            restart(0, PATIENT); // on a directory of the former version
-            writeThroughAll(2);
-
-            cluster.runsTodays(2);
-            restart(2, PATIENT);
-            handOver(0);
-            cluster.awaitNumber(0, "level", 2, PATIENCE); // nobody has asked for more
+            serveTogether(2);
             upgrade();
             assertLevelThreeIsRefused(2); // in the log
             rebuild(1);
             assertLevelThreeIsRefused(1); // in a snapshot
         }
+    }
+
+    @ParameterizedTest(name = "with a cluster key: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("fcb8a450 and today's version exchange large values, snapshots, leadership and directories")
+    void levelFiveServesInOneGroup(boolean sealed) throws Exception {
+        buildTheFormerVersion("fcb8a450");
+        try (ProcessCluster started = new ProcessCluster(3, dir, options(sealed))) {
+            cluster = started;
+            serveTogether(5);
+            upgrade();
+            writeThroughAll(0);
+        }
+    }
+
+    @Test
+    @DisplayName("at level 5, fcb8a450 finds all data in directories in which today's version was killed under load")
+    void aKilledGroupReturnsToTheFormerVersion() throws Exception {
+        buildTheFormerVersion("fcb8a450");
+        try (ProcessCluster started = new ProcessCluster(3, dir, SHORT_LOG)) {
+            cluster = started;
+            runTodaysAtLevelFive();
+            compactAllLogs(0);
+            writeThroughAll(0);
+
+            final FutureTask<Long> load = new FutureTask<>(() -> pushUntilTheNodeDies(0));
+            final long loaded = cluster.awaitNumber(0, "lastIndex", 1, PATIENCE) + 5_000;
+            Thread.ofPlatform().daemon().start(load);
+            final long[] durable = new long[3];
+            for (final int node : List.of(1, 0, 2)) { // a follower and the leader die while they write
+                durable[node] = cluster.awaitNumber(node, "durableIndex", loaded, PATIENCE);
+                cluster.kill(node);
+            }
+            final long acknowledged = load.get();
+
+            for (int node = 0; node < 3; node++) { // alone, so that all it has comes from its own directory
+                cluster.runs(node, former);
+                cluster.start(node, PATIENT);
+                cluster.awaitNumber(node, "lastIndex", durable[node], PATIENCE);
+                cluster.awaitText(node, "\"standing\":\"voter\"", PATIENCE);
+                cluster.kill(node);
+            }
+            for (int node = 0; node < 3; node++) {
+                cluster.start(node, PATIENT);
+            }
+            final int leader = cluster.awaitLeader(PATIENCE).node();
+            assertPushed(acknowledged);
+            writeThroughAll(leader);
+        }
+    }
+
+    @Test
+    @DisplayName("above level 5, every older version refuses a stopped or killed directory, and changes no byte of it")
+    void anUpgradedDirectoryIsRefusedUnchanged() throws Exception {
+        assumeTrue(Levels.newest() > 5, "fcb8a450 knows the newest level");
+        final SortedMap<String, Path> older = new TreeMap<>();
+        for (final String commit : List.of("f1143fa", "98f7ee6", "fcb8a450")) {
+            buildTheFormerVersion(commit);
+            older.put(commit, former);
+        }
+        try (ProcessCluster started = new ProcessCluster(3, dir, SHORT_LOG)) {
+            cluster = started;
+            runTodaysAtLevelFive();
+            writeThroughAll(0);
+            upgrade();
+            writeThroughAll(0);
+            assertAllRefuse(older, "with both levels in one segment");
+
+            compactAllLogs(0);
+            compactAllLogs(0); // the log rolls into what the first compaction has freed
+            writeThroughAll(0);
+            assertAllRefuse(older, "with a snapshot and a compacted log");
+        }
+    }
+
+    /** Tries each version on the directory of a follower that was stopped, and of one that was killed. */
+    private void assertAllRefuse(SortedMap<String, Path> versions, String state) throws Exception {
+        for (final int node : List.of(1, 2)) {
+            final boolean killed = node == 2;
+            if (killed) {
+                cluster.kill(node);
+            } else {
+                cluster.stop(node);
+            }
+            final SortedMap<Path, String> before = digests(node);
+            for (final Map.Entry<String, Path> version : versions.entrySet()) {
+                final String what = version.getKey() + " on a " + (killed ? "killed" : "stopped") + " node " + state;
+                former = version.getValue();
+                final String said = assertTimeoutPreemptively(PATIENCE, () -> refusalOfFormer(node), what + " runs");
+                assertTrue(said.contains("start the program"), what + ": " + said);
+                assertEquals(before, digests(node), what);
+            }
+            assertServesAgain(node);
+        }
+    }
+
+    private SortedMap<Path, String> digests(int node) throws IOException, NoSuchAlgorithmException {
+        final SortedMap<Path, String> digests = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(cluster.nodeDir(node))) {
+            for (final Path file : files.toList()) {
+                digests.put(cluster.nodeDir(node).relativize(file), Files.isDirectory(file) ? "folder"
+                    : HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file))));
+            }
+        }
+        return digests;
+    }
+
+    /** Appends 0, 1, 2 and so on to a list, many at a time. Returns how many were acknowledged. */
+    private long pushUntilTheNodeDies(int node) {
+        long acknowledged = 0;
+        try (RespSocket client = new RespSocket(cluster.respPort(node))) {
+            while (true) {
+                for (int i = 0; i < PIPELINE; i++) {
+                    client.add("RPUSH", "load", "" + (acknowledged + i));
+                }
+                client.send();
+                for (int i = 0; i < PIPELINE; i++) {
+                    final Object reply = client.read();
+                    if (reply.equals("closed")) {
+                        return acknowledged;
+                    }
+                    assertEquals(++acknowledged, reply);
+                }
+            }
+        } catch (IOException died) {
+            return acknowledged;
+        }
+    }
+
+    private void assertPushed(long acknowledged) throws IOException {
+        assertTrue(acknowledged > 0);
+        try (RespSocket client = new RespSocket(cluster.respPort(0))) {
+            assertEquals(LongStream.range(0, acknowledged).mapToObj(Long::toString).toList(),
+                client.ask("LRANGE", "load", "0", "" + (acknowledged - 1)));
+            assertEquals(1L, client.ask("DEL", "load"));
+        }
+    }
+
+    private String[] options(boolean sealed) {
+        final List<String> options = new ArrayList<>(List.of(SHORT_LOG));
+        if (sealed) {
+            ClusterKey.generate().write(dir.resolve("key"));
+            options.addAll(List.of("--cluster-key-file", dir.resolve("key").toString()));
+        }
+        return options.toArray(String[]::new);
+    }
+
+    /** Node 0 runs the former version, so the group rises only to that version's level. */
+    private void foundWithTheFormerVersion(int level) throws IOException {
+        cluster.runs(0, former);
+        for (int node = 0; node < 3; node++) {
+            cluster.start(node, PATIENT);
+        }
+        for (int node = 0; node < 3; node++) {
+            assertEquals(level, cluster.awaitNumber(node, "level", level, PATIENCE));
+        }
+        open();
+    }
+
+    /** Has fcb8a450 found the group. Ends with today's version on all nodes, and node 0 as the leader. */
+    private void runTodaysAtLevelFive() throws Exception {
+        foundWithTheFormerVersion(5);
+        cluster.runsTodays(0);
+        restart(0, PATIENT);
+        handOver(0);
+    }
+
+    /** Ends with today's version on all nodes, and node 0 as the leader. */
+    private void serveTogether(int level) throws Exception {
+        foundWithTheFormerVersion(level);
+        leadsAndRebuilds(0, 1); // the former version, of which there is one
+
+        cluster.runs(2, former);
+        restart(2, PATIENT); // on a directory of today's
+        leadsAndRebuilds(1, 2); // today's, of which there is one
+
+        handOver(2);
+        cluster.runsTodays(0);
+        restart(0, PATIENT); // on a directory of the former version
+        writeThroughAll(2);
+
+        cluster.runsTodays(2);
+        restart(2, PATIENT);
+        handOver(0);
+        assertEquals(level, cluster.awaitNumber(0, "level", level, PATIENCE), "nobody has asked for more");
     }
 
     private void leadsAndRebuilds(int leader, int follower) throws Exception {
@@ -361,8 +526,8 @@ class MixedVersionsIT {
         }
     }
 
-    /** Empties a node's directory where the others' logs do not reach back: whoever leads sends a snapshot. */
-    private void rebuild(int node) throws Exception {
+    /** Writes more than a segment through a node, and has all nodes take a snapshot. */
+    private void compactAllLogs(int node) throws IOException {
         try (RespSocket client = new RespSocket(cluster.respPort(node))) {
             final String zeros = "\0".repeat(1 << 20);
             for (int i = 0; i < 20; i++) {
@@ -376,6 +541,11 @@ class MixedVersionsIT {
             }
             cluster.awaitNumber(other, "firstIndex", 2, PATIENCE);
         }
+    }
+
+    /** Empties a node's directory where the others' logs do not reach back: whoever leads sends a snapshot. */
+    private void rebuild(int node) throws Exception {
+        compactAllLogs(node);
         cluster.kill(node);
         try (Stream<Path> files = Files.walk(cluster.nodeDir(node))) {
             for (final Path file : files.sorted(Comparator.reverseOrder()).toList()) {
