@@ -286,9 +286,9 @@ public final class Applier<R> {
         }
         call.endedNs = stopwatch.afterCall();
         if (call.kind == ApplyCall.Kind.APPLY && stopwatch.areCallsQuick()) {
-            wakeups.gather();
+            NodeThread.gatherIn(wakeups);
             finish(!baton.isWatched());
-            wakeups.pause();
+            NodeThread.gatherIn(null);
         } else {
             wakeups.flush();
             finish(!baton.isWatched());

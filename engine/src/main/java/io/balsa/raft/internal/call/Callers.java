@@ -4,7 +4,6 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.internal.thread.NodeThread;
-import io.balsa.raft.internal.thread.Wakeups;
 import org.agrona.LangUtil;
 
 /**
@@ -69,8 +68,8 @@ public final class Callers {
         if (caller == null) {
             return; // told in a cycle that never came to its end, see RaftNode
         }
-        if (!(caller instanceof Waiter || caller instanceof Promise)) {
-            Wakeups.release();
+        if (!(caller instanceof OwnCompletion)) {
+            NodeThread.releaseWakeups();
         }
         NodeThread.enterUserCode();
         try {

@@ -12,7 +12,7 @@ import io.balsa.raft.ReadOutcome;
  * A future for a caller who does not wait. It completes on the given threads, so what is chained to it may block; never
  * exceptionally; and also where no memory is left for the answer or the thread.
  */
-public abstract class Promise<T> {
+public abstract class Promise<T> implements OwnCompletion {
     private final CompletableFuture<T> future = new CompletableFuture<>();
     private final Executor threads;
 

@@ -8,10 +8,10 @@ import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.ReadOutcome;
-import io.balsa.raft.internal.thread.Wakeups;
+import io.balsa.raft.internal.thread.NodeThread;
 
 /** A thread that waits for one answer from the loop thread. */
-public abstract class Waiter<T> {
+public abstract class Waiter<T> implements OwnCompletion {
     private static final Outcome<?> UNKNOWN = new Outcome.Indeterminate<>(Outcome.Cause.STOPPED);
 
     private final Thread thread = Thread.currentThread();
@@ -30,7 +30,7 @@ public abstract class Waiter<T> {
 
     final void answer(T value) {
         answer = value;
-        Wakeups.unpark(thread);
+        NodeThread.unpark(thread);
     }
 
     /** Returns the answer, or null when the time ran out or the thread was interrupted, which stays to be seen. */

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
-import io.balsa.raft.internal.thread.Wakeups;
+import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Levels;
 
 /** One submitted command, or one request for a session or the feed. The mutable fields belong to the loop. */
@@ -132,7 +132,7 @@ public final class Submission<T> {
     private void wakeWaiter() {
         final Thread thread = waiter;
         if (thread != null && thread != Thread.currentThread()) {
-            Wakeups.unpark(thread);
+            NodeThread.unpark(thread);
         }
     }
 

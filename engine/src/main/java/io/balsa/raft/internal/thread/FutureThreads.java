@@ -35,6 +35,7 @@ public final class FutureThreads implements Executor {
     private final int processors;
     private final long stallNs;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Runnable dispatch = this::dispatch;
     private final AtomicLong taken = new AtomicLong();
     /** Whether a thread is on its way to {@link #tasks}. */
     private final AtomicBoolean called = new AtomicBoolean();
@@ -70,13 +71,11 @@ public final class FutureThreads implements Executor {
             task.run();
             return;
         }
-        if (!Wakeups.callsLater(this)) {
-            dispatch();
-        }
+        NodeThread.callPool(dispatch);
     }
 
     /** Returns once no task waits, or a thread of this pool will come for it. */
-    void dispatch() {
+    private void dispatch() {
         while (!callThread()) {
             if (living.get() == 0) {
                 final Runnable task = tasks.poll();

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.thread;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Threads;
@@ -126,17 +127,44 @@ public final class NodeThread {
         }
     }
 
-    /** Returns where the calling thread gathers its wake-ups, or null. */
-    static @Nullable Wakeups gathering() {
-        final NodeThread own = current();
-        return own == null ? null : own.gathering;
-    }
-
-    static void gatherIn(@Nullable Wakeups wakeups) {
+    /** Has the calling thread gather its wake-ups there, if it belongs to a node. With null it wakes at once again. */
+    public static void gatherIn(@Nullable Wakeups wakeups) {
         final NodeThread own = current();
         if (own != null) {
             own.gathering = wakeups;
         }
+    }
+
+    /** Flushes and ends what the calling thread gathers, before it calls code that may block. */
+    public static void releaseWakeups() {
+        final Wakeups gathering = gathering();
+        if (gathering != null) {
+            gatherIn(null);
+            gathering.flush();
+        }
+    }
+
+    /** Unparks a thread: at once, or with the other wake-ups that the calling thread gathers. */
+    public static void unpark(Thread thread) {
+        final Wakeups gathering = gathering();
+        if (gathering == null) {
+            LockSupport.unpark(thread);
+        } else {
+            gathering.add(thread);
+        }
+    }
+
+    /** Calls a pool to its tasks: at once, or with the wake-ups that the calling thread gathers. */
+    static void callPool(Runnable call) {
+        final Wakeups gathering = gathering();
+        if (gathering == null || !gathering.add(call)) {
+            call.run();
+        }
+    }
+
+    private static @Nullable Wakeups gathering() {
+        final NodeThread own = current();
+        return own == null ? null : own.gathering;
     }
 
     /** Any thread. */

@@ -14,63 +14,36 @@ public final class Wakeups {
 
     private final Thread[] threads = new Thread[MOST];
     private int count;
-    private @Nullable FutureThreads pool;
+    private @Nullable Runnable poolCall;
 
-    /** Unparks a thread: at once, or at the next {@link #flush} where the calling thread gathers. Any thread. */
-    public static void unpark(Thread thread) {
-        final Wakeups gathering = NodeThread.gathering();
-        if (gathering == null) {
-            LockSupport.unpark(thread);
-            return;
+    void add(Thread thread) {
+        if (count == MOST) {
+            flush();
         }
-        if (gathering.count == MOST) {
-            gathering.flush();
-        }
-        gathering.threads[gathering.count++] = thread;
+        threads[count++] = thread;
     }
 
-    /** Returns whether the calling thread gathers, and will call this pool to its tasks at the next flush. */
-    static boolean callsLater(FutureThreads futures) {
-        final Wakeups gathering = NodeThread.gathering();
-        if (gathering == null || (gathering.pool != null && gathering.pool != futures)) {
-            return false;
+    /** Keeps what calls a pool to its tasks. Returns false where the call of another pool is kept. */
+    @SuppressWarnings("ReferenceEquality") // each pool has one such object
+    boolean add(Runnable call) {
+        if (poolCall == null) {
+            poolCall = call;
         }
-        gathering.pool = futures;
-        return true;
-    }
-
-    /** Flushes and ends what the calling thread gathers, before it calls code that may block. */
-    public static void release() {
-        final Wakeups gathering = NodeThread.gathering();
-        if (gathering != null) {
-            gathering.pause();
-            gathering.flush();
-        }
-    }
-
-    /** Gathers the calling thread's wake-ups until {@link #pause}, if it is a node's thread. */
-    public void gather() {
-        NodeThread.gatherIn(this);
-    }
-
-    public void pause() {
-        NodeThread.gatherIn(null);
+        return poolCall == call;
     }
 
     /** Wakes all that were gathered. */
     public void flush() {
-        if (count > 0) {
-            final int gathered = count;
-            count = 0;
-            for (int i = 0; i < gathered; i++) {
-                LockSupport.unpark(threads[i]);
-                threads[i] = null;
-            }
+        final int gathered = count;
+        count = 0;
+        for (int i = 0; i < gathered; i++) {
+            LockSupport.unpark(threads[i]);
+            threads[i] = null;
         }
-        final FutureThreads futures = pool;
-        if (futures != null) {
-            pool = null;
-            futures.dispatch();
+        final Runnable call = poolCall;
+        if (call != null) {
+            poolCall = null;
+            call.run();
         }
     }
 }
