@@ -3,11 +3,15 @@ package io.balsa.raft.internal.session;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-import org.agrona.collections.Long2ObjectHashMap;
-
-/** Holds the submissions that have an entry, by rising ticket. They link each other, so adding allocates nothing. */
+/**
+ * Holds the submissions that have an entry, by rising ticket. They link each other, so adding allocates nothing.
+ * Consecutive tickets lie in neighbouring buckets, where a hash would miss the cache for each.
+ */
 final class PendingSubmissions {
-    private final Long2ObjectHashMap<Submission<?>> byTicket = new Long2ObjectHashMap<>();
+    private static final int FIRST_BUCKETS = 16;
+
+    private Submission<?>[] buckets = new Submission<?>[FIRST_BUCKETS];
+    private int size;
     private Submission<?> first;
     private Submission<?> last;
 
@@ -17,7 +21,11 @@ final class PendingSubmissions {
 
     /** Returns the submission with this ticket, or null. */
     Submission<?> get(long ticket) {
-        return first != null && first.ticket == ticket ? first : byTicket.get(ticket);
+        Submission<?> submission = buckets[bucketOf(ticket)];
+        while (submission != null && submission.ticket != ticket) {
+            submission = submission.nextInBucket;
+        }
+        return submission;
     }
 
     /** Adds a submission whose ticket exceeds all others. */
@@ -29,11 +37,38 @@ final class PendingSubmissions {
             last.later = submission;
         }
         last = submission;
-        byTicket.put(submission.ticket, submission); // last, so that a stop finds it even if the map cannot grow
+        putInBucket(submission);
+        if (++size > buckets.length) { // last, so that a stop finds it even if there is no memory to grow
+            buckets = new Submission<?>[2 * buckets.length];
+            forEach(this::putInBucket);
+        }
+    }
+
+    private int bucketOf(long ticket) {
+        return (int) ticket & (buckets.length - 1);
+    }
+
+    private void putInBucket(Submission<?> submission) {
+        submission.nextInBucket = buckets[bucketOf(submission.ticket)];
+        buckets[bucketOf(submission.ticket)] = submission;
+    }
+
+    private void takeFromBucket(Submission<?> submission) {
+        Submission<?> before = buckets[bucketOf(submission.ticket)];
+        if (before == submission) {
+            buckets[bucketOf(submission.ticket)] = submission.nextInBucket;
+        } else {
+            while (before.nextInBucket != submission) {
+                before = before.nextInBucket;
+            }
+            before.nextInBucket = submission.nextInBucket;
+        }
+        submission.nextInBucket = null;
     }
 
     void remove(Submission<?> submission) {
-        byTicket.remove(submission.ticket);
+        takeFromBucket(submission);
+        size--;
         if (submission.earlier == null) {
             first = submission.later;
         } else {

@@ -59,6 +59,7 @@ public final class Submission<T> {
     /** Its neighbours in {@link PendingSubmissions}. */
     Submission<?> earlier;
     Submission<?> later;
+    Submission<?> nextInBucket;
 
     private Submission(byte operation, CommandId id, byte[] command, Duration timeout) {
         this.operation = operation;

@@ -1,0 +1,41 @@
+package io.balsa.raft.internal.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+import org.junit.jupiter.api.Test;
+
+class PendingSubmissionsTest {
+    @Test
+    void itHoldsWhatASortedMapHolds() {
+        final SplittableRandom random = new SplittableRandom(1);
+        final PendingSubmissions pending = new PendingSubmissions();
+        final TreeMap<Long, Submission<?>> expected = new TreeMap<>();
+        for (long ticket = 1; ticket < 3_000; ticket++) {
+            final Submission<?> submission = Submission.ofSession(Duration.ZERO);
+            submission.ticket = ticket;
+            pending.add(submission);
+            expected.put(ticket, submission);
+            final long other = ticket - random.nextInt(100);
+            assertSame(expected.get(other), pending.get(other));
+            if (expected.containsKey(other)) {
+                pending.remove(expected.remove(other));
+            }
+            if (ticket % 500 == 0) {
+                final int step = (int) (ticket / 500) % 3 + 1;
+                pending.removeIf(one -> one.ticket % step == 0);
+                expected.keySet().removeIf(one -> one % step == 0);
+            }
+            final List<Submission<?>> held = new ArrayList<>();
+            pending.forEach(held::add);
+            assertEquals(List.copyOf(expected.values()), held);
+            assertEquals(expected.isEmpty(), pending.isEmpty());
+        }
+    }
+}
