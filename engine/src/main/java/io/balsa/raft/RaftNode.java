@@ -510,7 +510,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return runner.name();
     }
 
-    /** The node as it sees itself now, or as it last did if it has stopped or does not answer within a second. */
+    /**
+     * The node as it sees itself now, or as it last did if it has stopped or does not answer within a second. Under
+     * durability in memory the call ends a pause between forces, so that the durable index soon catches up.
+     */
     public RaftStatus status() {
         return runner.status();
     }

@@ -48,8 +48,7 @@ final class FileSpace {
 
     /** As {@link Disk#isUnshared}; false where the system does not say. */
     static boolean isUnshared(Path file) throws IOException {
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(MAPPINGS)
-            || (int) Files.getAttribute(file, "unix:nlink") != 1) {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(MAPPINGS) || !hasOneLink(file)) {
             return false;
         }
         Journal.Library.releaseSegments();
@@ -58,6 +57,10 @@ final class FileSpace {
         try (Stream<String> mappings = Files.lines(MAPPINGS, StandardCharsets.ISO_8859_1)) {
             return mappings.noneMatch(mapping -> mapping.endsWith(name) && mapping.contains(inode));
         }
+    }
+
+    private static boolean hasOneLink(Path file) throws IOException {
+        return (int) Files.getAttribute(file, "unix:nlink") == 1;
     }
 
     /**
@@ -73,11 +76,11 @@ final class FileSpace {
         Journal.Library.dropCache(file);
     }
 
-    /** As {@link Disk#giveBack}; does nothing where the system cannot do it. */
+    /** As {@link Disk#giveBack}; does nothing where the system cannot do it, or the file is a copy's as well. */
     static void giveBack(Path file, long from, long to) throws IOException {
         final long start = BitUtil.align(from, PAGE);
         final long length = to / PAGE * PAGE - start;
-        if (length > 0) {
+        if (length > 0 && hasOneLink(file)) {
             Journal.Library.fallocate(file, PUNCH_HOLE, start, length);
         }
     }

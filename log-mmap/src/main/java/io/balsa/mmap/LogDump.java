@@ -123,7 +123,7 @@ public final class LogDump {
         };
     }
 
-    private void dump(SegmentView view, int tag) {
+    private void dump(SegmentView view, int tag) throws IOException {
         list("segment " + view.segment() + " " + view.file() + " " + view.length() + " bytes");
         int from = 0;
         int step = SegmentView.WORD;
@@ -140,14 +140,16 @@ public final class LogDump {
         }
     }
 
-    private void dump(SegmentView view, int tag, int first) {
+    private void dump(SegmentView view, int tag, int first) throws IOException {
         int payload = first;
         boolean isOwnSegment = false;
         while (payload != SegmentView.NONE) {
             if (!view.isRecord(payload)) {
+                SegmentFiles.requireInLog(view.file());
                 tell(payload, needed ? "damaged" : "given back from here on");
                 payload = view.search(payload, tag);
             } else if (isOwnSegment && Records.storedTag(view.buffer(), view.at(payload)) != tag) {
+                SegmentFiles.requireInLog(view.file());
                 tell(payload, "left from the file's former use, or foreign");
                 payload = view.search(payload, tag);
             } else {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * @param documentPerEntry whether each entry stays a Chronicle document of its own, for programs that tail that layout.
  *                     By default a run of short entries shares one, which halves the bytes of small commands
  * @param forcePause   the least time from the start of one force to the next under {@link Durability#MEMORY_QUORUM}: 0
- *                     to 1 s, 5 ms by default. A power failure of all members loses that much more of what was
+ *                     to 1 s, 5 ms by default. A crash of a majority loses that much more of what was
  *                     acknowledged. Forced durability never pauses
  */
 @NullMarked

@@ -355,6 +355,9 @@ public final class MmapStorage implements Storage {
             final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, preparer,
                 coldReader, identity.durability(), name);
             log.start(logThread.factory());
+            if (level.isReached()) { // the run before may have kept the front, for a reuse that never came
+                preparer.giveBackBefore(recovered.neededFrom());
+            }
             return log;
         } catch (IOException | RuntimeException | Error e) {
             preparer.stop();

@@ -11,8 +11,9 @@ package io.balsa.mmap;
  * @param lastRecordSeq of the last record that counts
  * @param lastCrc       its checksum
  * @param configurations the entries from {@code firstIndex} on that name the members
+ * @param neededFrom    the place before which the files hold nothing that is needed
  */
 record Recovered(SegmentTable segments, int lastSegment, long firstIndex, long baseTerm, long lastIndex,
                  long lastRecordSeq, int lastCrc, TermRuns terms, IndexMap indexMap,
-                 RecoveredConfigurations configurations) {
+                 RecoveredConfigurations configurations, long neededFrom) {
 }

@@ -126,6 +126,17 @@ final class Recovery {
 
     private Findings scan(long durableRecords) throws IOException {
         final List<Map.Entry<Integer, Path>> segments = new ArrayList<>(SegmentFiles.list(dir, disk).entrySet());
+        try {
+            return scan(segments, durableRecords);
+        } catch (LogCorruptException e) {
+            for (final Map.Entry<Integer, Path> segment : segments) {
+                SegmentFiles.requireInLog(segment.getValue());
+            }
+            throw e;
+        }
+    }
+
+    private Findings scan(List<Map.Entry<Integer, Path>> segments, long durableRecords) throws IOException {
         segmentsInAll = segments.size();
         segmentsRead = segments.isEmpty() ? 0 : begin(segments);
         while (segmentsRead < segments.size()) {
@@ -344,11 +355,12 @@ final class Recovery {
             case CompactionDecoder.TEMPLATE_ID -> {
                 requirePossible(replay.reaches(Records.compactedTo(buffer, record)), payload);
                 replay.compaction(Records.compactedTo(buffer, record), Records.compactedTerm(buffer, record),
-                    view.segment());
+                    IndexMap.location(view.segment(), payload));
                 hasContent = true;
             }
             case ResetDecoder.TEMPLATE_ID -> {
-                replay.reset(Records.resetTo(buffer, record), Records.resetTerm(buffer, record), view.segment());
+                replay.reset(Records.resetTo(buffer, record), Records.resetTerm(buffer, record),
+                    IndexMap.location(view.segment(), payload));
                 hasContent = true;
             }
             case CloseDecoder.TEMPLATE_ID -> stopped = true;
@@ -450,9 +462,8 @@ final class Recovery {
         }
         final int lastSegment = segments.isEmpty() ? 0 : segments.getLast().getKey();
         return new Findings(new Recovered(kept, lastSegment, replay.firstIndex(), replay.baseTerm(), replay.lastIndex(),
-            nextRecordSeq - 1, lastCrc, replay.terms(), replay.indexMap(), replay.configurations()), ends, obsolete,
-            unproven(),
-            endsWithCleanStop);
+            nextRecordSeq - 1, lastCrc, replay.terms(), replay.indexMap(), replay.configurations(),
+            replay.neededFrom()), ends, obsolete, unproven(), endsWithCleanStop);
     }
 
     /** What the disk may lack: everything, unless the last run noted how much it has; then what came after that. */

@@ -13,6 +13,7 @@ final class Replay {
     private long baseIndex;
     private long baseTerm;
     private int baseSegment;
+    private long baseLocation;
 
     /** Begins in the middle of the log, where {@code nextIndex} would have been appended next. */
     void beginAt(long nextIndex) {
@@ -24,6 +25,7 @@ final class Replay {
         baseIndex = 0;
         baseTerm = 0;
         baseSegment = 0;
+        baseLocation = 0;
     }
 
     void entry(long index, long term, long location) {
@@ -46,23 +48,24 @@ final class Replay {
         configurations.truncateFrom(fromIndex);
     }
 
-    /** Entries up to this one may be missing, says a record in {@code segment}. */
-    void compaction(long index, long term, int segment) {
-        base(index, term, segment);
+    /** Entries up to this one may be missing, says a record at {@code location}. */
+    void compaction(long index, long term, long location) {
+        base(index, term, location);
         indexMap.breakRun();
     }
 
-    /** All entries are void and the log goes on behind this one, says a record in {@code segment}. */
-    void reset(long index, long term, int segment) {
+    /** All entries are void and the log goes on behind this one, says a record at {@code location}. */
+    void reset(long index, long term, long location) {
         truncation(1);
         lastIndex = index;
-        base(index, term, segment);
+        base(index, term, location);
     }
 
-    private void base(long index, long term, int segment) {
+    private void base(long index, long term, long location) {
         baseIndex = index;
         baseTerm = term;
-        baseSegment = segment;
+        baseSegment = IndexMap.segment(location);
+        baseLocation = location;
     }
 
     /** Whether this entry is in the log, or is the last one that was compacted away. */
@@ -91,6 +94,12 @@ final class Replay {
     int firstSegment() {
         return indexMap.isEmpty() ? baseSegment
             : Math.min(baseSegment, IndexMap.segment(indexMap.anchorLocation(indexMap.firstAnchor())));
+    }
+
+    /** What lies before this place is not needed; 0 where the log was never compacted. */
+    long neededFrom() {
+        return indexMap.isEmpty() ? baseLocation
+            : Math.min(baseLocation, indexMap.anchorLocation(indexMap.firstAnchor()));
     }
 
     long firstIndex() {

@@ -79,6 +79,16 @@ final class SegmentFiles {
         return name.endsWith(PREPARED_SUFFIX) || name.equals(TABLE) || name.equals(SpareSpace.NAME);
     }
 
+    /**
+     * Checks that a file which was read still is that segment. A running node may have freed it and written it again,
+     * so that what looked damaged is a later segment.
+     */
+    static void requireInLog(Path segment) throws NoSuchFileException {
+        if (Files.notExists(segment)) {
+            throw new NoSuchFileException(segment.toString());
+        }
+    }
+
     /** All segments of all runs, in the order they were written. */
     static SortedMap<Integer, Path> list(Path dir) throws IOException {
         return list(dir, RealDisk.REAL);

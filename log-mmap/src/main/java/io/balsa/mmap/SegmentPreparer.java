@@ -27,6 +27,8 @@ final class SegmentPreparer implements Runnable {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** How often the free space is looked at while files are kept for their reuse. */
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Freeing a whole segment at once takes a core and the disk for long enough to delay the log's forces. */
     private static final int GIVE_BACK_STEP = 4 << 20;
 
@@ -114,7 +116,7 @@ final class SegmentPreparer implements Runnable {
     }
 
     /** The segment before {@code segment} is in use now, so {@code segment} is wanted next. */
-    void want(int segment) {
+    synchronized void want(int segment) {
         wanted = segment;
         LockSupport.unpark(thread);
     }
@@ -136,13 +138,18 @@ final class SegmentPreparer implements Runnable {
                 retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
             } else if (!tidied) {
                 retryNanos = FIRST_RETRY_NANOS;
-                if (prepared >= wanted && untilForce == LogLength.NOTHING_DUE) {
+                final long untilDue = keepsSpace() ? Math.min(untilForce, LOOK_NANOS) : untilForce;
+                if (prepared >= wanted && untilDue == LogLength.NOTHING_DUE) {
                     LockSupport.park(this);
                 } else if (prepared >= wanted) {
-                    LockSupport.parkNanos(length, untilForce);
+                    LockSupport.parkNanos(length, untilDue);
                 }
             }
         }
+    }
+
+    private boolean keepsSpace() {
+        return prepared > wanted || (givenBack != needed && reuse.appliesTo(IndexMap.segment(needed)));
     }
 
     private boolean tryPrepare(int segment) {
@@ -225,7 +232,10 @@ final class SegmentPreparer implements Runnable {
             } else if (isFrontDue(place)) {
                 final int segment = IndexMap.segment(place);
                 giveBackStep(segment, Math.min(IndexMap.payload(place), freed(segment) + GIVE_BACK_STEP));
+            } else if (prepared > wanted && reuse.isSpaceShort()) {
+                dropLastReady();
             } else {
+                removalFailed = false;
                 return false;
             }
             removalFailed = false;
@@ -284,11 +294,26 @@ final class SegmentPreparer implements Runnable {
             if (reuse.prepare(renamed, next)) {
                 standReady(next);
             }
+        } catch (IOException e) {
+            warn("a freed segment cannot be used again, so it is deleted", e);
         } finally {
             if (prepared != next) {
                 disk.delete(renamed);
             }
         }
+    }
+
+    /** Deletes the last file that stands ready, unless it has become the next one meanwhile. */
+    private void dropLastReady() throws IOException {
+        final int last = prepared;
+        synchronized (this) {
+            if (last <= wanted) {
+                return;
+            }
+            prepared = last - 1;
+        }
+        reuse.take(last);
+        disk.delete(SegmentFiles.preparedFile(runDirectory, last));
     }
 
     /** Oldest first, each durably gone before the next, so that what is left is the log's end at any moment. */

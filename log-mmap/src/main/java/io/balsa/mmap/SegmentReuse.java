@@ -14,8 +14,9 @@ import io.balsa.mmap.disk.Disk;
  * Decides which freed segments become segments to come, and makes them ready. Their blocks have been written before, so
  * a force there changes no metadata and needs no {@link ZeroedAhead zeros ahead}.
  *
- * <p>The log keeps such files only within its budget, which is the size that it reaches before each compaction anyway,
- * and only while the disk has as much free again. Belongs to the preparer, unless a method says otherwise.
+ * <p>The log keeps such files only within its budget, which is the size that its settings allow between two
+ * compactions, and only while the disk has as much free again. Belongs to the preparer, unless a method says
+ * otherwise.
  */
 final class SegmentReuse {
     private final Path runDirectory;
@@ -50,8 +51,12 @@ final class SegmentReuse {
 
     /** Returns whether a segment is worth keeping whole while all of the log's files take so many bytes. */
     boolean keeps(int segment, long logBytes) throws IOException {
-        return appliesTo(segment) && logBytes <= budget
-            && disk.usableBytes(SegmentFiles.segmentFile(runDirectory, segment)) >= budget;
+        return appliesTo(segment) && logBytes <= budget && !isSpaceShort();
+    }
+
+    /** Returns whether snapshots and others may need the space of the files that are kept. */
+    boolean isSpaceShort() throws IOException {
+        return disk.usableBytes(SegmentFiles.segmentFile(runDirectory, firstSegment)) < budget;
     }
 
     /**
@@ -74,7 +79,7 @@ final class SegmentReuse {
         return true;
     }
 
-    /** Returns whether the segment that is begun now holds stale bytes. Called once for each, by the log thread. */
+    /** Returns whether a segment that is begun or deleted holds stale bytes. Called once for each. Any thread. */
     boolean take(int segment) {
         return ready.remove(segment);
     }

@@ -152,8 +152,8 @@ final class Directories {
     }
 
     /** Returns the log's part of this type, for a test of what the log does not show. */
-    static <T> T partOf(RaftLog log, Class<T> type) {
-        final Field field = Stream.of(MmapRaftLog.class.getDeclaredFields()).filter(each -> each.getType() == type)
+    static <T> T partOf(Object log, Class<T> type) {
+        final Field field = Stream.of(log.getClass().getDeclaredFields()).filter(each -> each.getType() == type)
             .findFirst().orElseThrow();
         field.setAccessible(true);
         try {

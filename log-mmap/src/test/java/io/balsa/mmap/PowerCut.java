@@ -21,8 +21,8 @@ import org.agrona.BitUtil;
 
 /**
  * Lies under everything in one node's directory and knows what a power cut would leave of it: of each file the bytes
- * that were forced, and of each page written since the old ones or the new ones, as chance has it; of each directory
- * the names as they were when it was forced, and of each change since that it was made, or not.
+ * that were forced, and of each sector written since the old ones or the new ones, as chance has it; of each
+ * directory the names as they were when it was forced, and of each change since that it was made, or not.
  *
  * <p>What a failed force should have written stays in the cache and passes for written: the disk does not hold it, and
  * another force leaves it out, unless it was written to meanwhile. So it is on ext4.
@@ -31,6 +31,7 @@ import org.agrona.BitUtil;
  */
 final class PowerCut extends PlainDisk {
     private static final int PAGE = 4096;
+    private static final int SECTOR = 512;
 
     /** What is known of one file, whatever its name. */
     private static final class Content {
@@ -222,7 +223,12 @@ final class PowerCut extends PlainDisk {
         final byte[] left = Arrays.copyOf(content.forced, Math.max(content.forced.length, current.length));
         for (int page = 0; page * PAGE < current.length; page++) {
             if (random.nextBoolean() && !content.isLeftOut(page, current)) {
-                System.arraycopy(current, page * PAGE, left, page * PAGE, Math.min(PAGE, current.length - page * PAGE));
+                final boolean isWhole = random.nextInt(4) > 0;
+                for (int at = page * PAGE; at < Math.min((page + 1) * PAGE, current.length); at += SECTOR) {
+                    if (isWhole || random.nextBoolean()) {
+                        System.arraycopy(current, at, left, at, Math.min(SECTOR, current.length - at));
+                    }
+                }
             }
         }
         return left;

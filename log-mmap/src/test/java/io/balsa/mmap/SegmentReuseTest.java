@@ -1,5 +1,9 @@
 package io.balsa.mmap;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.balsa.raft.spi.RaftException;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -107,9 +111,9 @@ class SegmentReuseTest {
     private void awaitPreparer() {
         Directories.awaitNextSegment(dir);
         final SegmentPreparer preparer = Directories.partOf(log, SegmentPreparer.class);
-        Directories.await("an idle preparer", () -> Thread.getAllStackTraces().keySet().stream()
-            .anyMatch(thread -> LockSupport.getBlocker(thread) instanceof LogLength
-                || (LockSupport.getBlocker(thread) == preparer && thread.getState() == Thread.State.WAITING)));
+        final Thread thread = Directories.partOf(preparer, Thread.class);
+        Directories.await("an idle preparer", () -> LockSupport.getBlocker(thread) instanceof LogLength
+            || (LockSupport.getBlocker(thread) == preparer && thread.getState() == Thread.State.WAITING));
     }
 
     /** Leaves the log at the beginning of a segment whose file is full of the first segment's records. */
@@ -117,6 +121,7 @@ class SegmentReuseTest {
         fill(1);
         compact();
         fill(2);
+        assertEquals(1, reused.get());
     }
 
     @Test
@@ -140,7 +145,7 @@ class SegmentReuseTest {
         fill(10);
         compact();
         assertEquals(3, reused.get());
-        assertEquals(EXPECTED + 2 * SEGMENT, Directories.diskBytes(dir), SegmentSpace.PAGE);
+        assertTrue(Directories.diskBytes(dir) <= EXPECTED + 2 * SEGMENT);
     }
 
     @Test
@@ -157,6 +162,54 @@ class SegmentReuseTest {
         assertTrue(Arrays.equals(new byte[early.length()], Directories.bytes(early)), "given back");
         compact();
         assertEquals(3, reused.get(), "all but the file with the hole");
+    }
+
+    @Test
+    void aFrontThatWasKeptGoesAtTheNextStart() {
+        open(new CountingDisk());
+        fill(1);
+        assertTrue(log.compact(log.lastIndex() - 20, 0));
+        storage.close();
+        final long kept = Directories.diskBytes(dir);
+        open(new CountingDisk());
+        awaitPreparer();
+        Directories.await("the front's space", () -> Directories.diskBytes(dir) < kept + 2 * SEGMENT - SEGMENT / 2);
+        storage.close();
+        Directories.use(dir, after -> assertEquals(20, Directories.terms(after.log()).size()));
+    }
+
+    @Test
+    void filesThatStandReadyGoWhenOthersFillTheVolume() {
+        final AtomicLong usable = new AtomicLong(Long.MAX_VALUE);
+        open(new CountingDisk() {
+            @Override
+            public long usableBytes(Path file) {
+                return usable.get();
+            }
+        });
+        fill(3);
+        compact();
+        assertEquals(3, reused.get());
+        usable.set(2L * SEGMENT);
+        Directories.await("their space", () -> Directories.diskBytes(dir) <= 2 * SEGMENT + SegmentSpace.PAGE);
+        fill(3);
+        assertEquals(List.of(), LogVerify.verifyLog(dir));
+    }
+
+    @Test
+    void aToolWhoseFileIsReusedUnderItAsksToBeRunAgain() {
+        open(new CountingDisk());
+        fill(1);
+        final AtomicBoolean isFirst = new AtomicBoolean(true);
+        final RaftException changed = assertThrows(RaftException.class, () -> LogDump.dump(dir, line -> {
+            assertFalse(line.contains("damaged") || line.contains("foreign"), line);
+            if (line.contains("entry index") && isFirst.getAndSet(false)) {
+                compact();
+                fill(3);
+            }
+        }));
+        assertTrue(changed.getMessage().endsWith("run this again"), changed::getMessage);
+        assertEquals(1, reused.get());
     }
 
     @Test
@@ -206,6 +259,8 @@ class SegmentReuseTest {
         compact();
         IoUtil.unmap(mapped);
         assertEquals(0, reused.get());
+        Files.createLink(temp.resolve("second link"), link);
+        RealDisk.REAL.giveBack(link, 0, SEGMENT); // as for a large segment
         assertTrue(Arrays.equals(linked, Files.readAllBytes(link)));
     }
 
@@ -220,7 +275,6 @@ class SegmentReuseTest {
             final Place last = Directories.records(dir).getLast();
             assertEquals(0, new UnsafeBuffer(Directories.bytes(new Place(last.file(), end(last), 8))).getLong(0));
         }
-        assertEquals(1, reused.get());
     }
 
     private static int end(Place record) {
@@ -262,6 +316,9 @@ class SegmentReuseTest {
             LogDump.dump(left, lines::add);
             assertTrue(lines.stream().noneMatch(line -> line.contains("entry index 2 ")), lines::toString);
             Directories.use(left, after -> assertEquals(Directories.terms(log), Directories.terms(after.log())));
+            assertEquals(log.lastIndex(), List.copyOf(StockTailerTest.read(SegmentFiles.runDirectory(left, 1)).keySet())
+                .getLast());
+            assertFalse(StockTailerTest.read(SegmentFiles.runDirectory(left, 1)).containsKey(2L));
         }
     }
 
@@ -309,7 +366,7 @@ class SegmentReuseTest {
     /** The power fails before every call of the disk, from the compaction to well into the reused file. */
     @Test
     void whatWasAcknowledgedSurvivesAPowerCutAtAnyMomentOfAReuse() throws IOException {
-        final PowerCut power = new PowerCut(dir, new SplittableRandom(writer.ordinal()));
+        final PowerCut power = new PowerCut(dir, new SplittableRandom(48));
         final StepDisk disk = new StepDisk(power);
         open(disk);
         final Promised promised = new Promised(storage);

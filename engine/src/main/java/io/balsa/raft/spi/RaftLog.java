@@ -157,7 +157,7 @@ public interface RaftLog extends AutoCloseable {
     }
 
     /**
-     * Tells the log how many bytes of entries it will hold before each compaction, as a rule. Up to that size it may
+     * Tells the log how many bytes of entries its settings allow before each compaction. Up to that size it may
      * keep the space that a compaction frees, for the entries to come.
      */
     default void expectBytes(long bytes) {

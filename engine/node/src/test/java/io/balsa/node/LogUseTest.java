@@ -1,0 +1,103 @@
+package io.balsa.node;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import io.balsa.mmap.LogStats;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.StateMachine;
+
+/** A member tells its log the level, the size to expect, and who waits for a force. */
+@Timeout(60)
+final class LogUseTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int SEGMENT = 256 << 10;
+    private static final int LENGTH = 10_000;
+    /** So many pauses of a second take longer than a test may. */
+    private static final int ROUNDS = 80;
+
+    @TempDir
+    private Path dir;
+
+    private static final class Stateless implements StateMachine<Long> {
+        @Override
+        public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
+            return index;
+        }
+
+        @Override
+        public Optional<View> freeze() {
+            return Optional.of(out -> out.write(1));
+        }
+
+        @Override
+        public void restore(InputStream state) throws IOException {
+            state.skipNBytes(1);
+        }
+    }
+
+    private LocalGroup<RaftNode<Long>> start(Durability durability, long snapshotEveryBytes) {
+        return LocalGroup.start(1, dir, member -> member.durability(durability)
+            .log(new MmapConfig(SEGMENT, 4 * SEGMENT).withForcePause(Duration.ofSeconds(1)))
+            .raft(raft -> raft.maxCommandBytes(2 * LENGTH).snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(0))
+            .start(new Stateless()));
+    }
+
+    private static long commit(RaftNode<Long> node) {
+        return assertInstanceOf(Outcome.Committed.class,
+            node.propose(new UnsafeBuffer(new byte[LENGTH]), 0, LENGTH, PATIENCE)).index();
+    }
+
+    private static void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            assertTrue(!Thread.currentThread().isInterrupted(), "waited in vain");
+            Thread.yield();
+        }
+    }
+
+    /** Counts the files that stand ready; a log that reuses none has one at most. */
+    private long readyFiles() {
+        return Stream.of(dir.resolve("0/log/run-0000000001").toFile().list())
+            .filter(name -> name.endsWith(".precreated")).count();
+    }
+
+    @Test
+    void aNewGroupPacksItsEntriesAndKeepsFreedSegments() {
+        try (LocalGroup<RaftNode<Long>> group = start(Durability.FORCED, 4L * SEGMENT)) {
+            final RaftNode<Long> node = group.leader();
+            await(() -> node.leadership().level() >= Levels.BATCHES);
+            await(() -> commit(node) > 0 && readyFiles() > 1);
+            commit(node);
+        }
+        assertTrue(LogStats.read(dir.resolve("0")).recordsByKind().containsKey("entries"));
+    }
+
+    @Test
+    void aCallerWhoAsksForTheDurableIndexEndsThePause() {
+        try (LocalGroup<RaftNode<Long>> group = start(Durability.MEMORY_QUORUM, 0)) {
+            final RaftNode<Long> node = group.leader();
+            for (int i = 0; i < ROUNDS; i++) {
+                final long index = commit(node);
+                await(() -> node.status().durableIndex() >= index);
+            }
+        }
+    }
+}
