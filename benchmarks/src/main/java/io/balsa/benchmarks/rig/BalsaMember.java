@@ -40,9 +40,13 @@ final class BalsaMember implements Member {
         for (int slot = 0; slot < calls.length; slot++) {
             calls[slot] = new Call(slot, answers);
         }
-        // Like most peers here, it takes a snapshot only when it is asked to.
-        node = described(id, setting, sealed, log, raft -> raft.snapshotEveryBytes(0))
-            .start(new Replica(new SmallMap()));
+        // Like most peers here, it takes a snapshot only when it is asked to. A log that is trimmed keeps the default,
+        // which bounds the freed segments that it may use again.
+        node = described(id, setting, sealed, log, raft -> {
+            if (!setting.trims()) {
+                raft.snapshotEveryBytes(0);
+            }
+        }).start(new Replica(new SmallMap()));
     }
 
     /** Returns the settings of a member, ready to be started. */

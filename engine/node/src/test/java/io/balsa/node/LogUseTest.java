@@ -75,7 +75,7 @@ final class LogUseTest {
 
     /** Counts the files that stand ready; a log that reuses none has one at most. */
     private long readyFiles() {
-        return Stream.of(dir.resolve("0/log/run-0000000001").toFile().list())
+        return Stream.of(dir.resolve("node0/log/run-0000000001").toFile().list())
             .filter(name -> name.endsWith(".precreated")).count();
     }
 
@@ -87,7 +87,7 @@ final class LogUseTest {
             await(() -> commit(node) > 0 && readyFiles() > 1);
             commit(node);
         }
-        assertTrue(LogStats.read(dir.resolve("0")).recordsByKind().containsKey("entries"));
+        assertTrue(LogStats.read(dir.resolve("node0")).recordsByKind().containsKey("entries"));
     }
 
     @Test
