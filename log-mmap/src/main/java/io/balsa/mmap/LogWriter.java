@@ -28,6 +28,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class LogWriter implements Runnable {
     // Bounds how long the first entry of a batch waits for the last.
     private static final int BATCH_BYTES = 4 << 20;
+    /**
+     * The disk counts as quick after so many forces in a row that took this long at most. So fewer than one force in a
+     * hundred is slow on the loop of a leader, where it delays commits that the other disks could have made.
+     */
+    private static final int QUICK_FORCES = 100;
+    private static final long QUICK_NS = 1_000_000;
 
     private final Identity identity;
     private final Path runDirectory;
@@ -65,6 +71,8 @@ final class LogWriter implements Runnable {
     private long durableRecordSeq;
     private int prevCrc;
     private long written;
+    private int quickForces;
+    private volatile boolean isQuick;
     private long lastEntry = Progress.NO_ENTRY;
 
     LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
@@ -180,6 +188,43 @@ final class LogWriter implements Runnable {
         }
     }
 
+    /** Returns whether the last forces were all short. Any thread. */
+    boolean isQuick() {
+        return isQuick;
+    }
+
+    /**
+     * Writes and forces one batch on a thread that has {@link Progress#borrow borrowed} this work, and gives it back.
+     * What may take long, such as a new segment, is left to the log thread.
+     *
+     * @return whether the log thread is needed now
+     */
+    boolean writeBorrowed() {
+        try {
+            return writeAndGiveBack();
+        } catch (InternalError late) { // the JVM throws the fault of a mapped page at a point of its choice
+            fail(late);
+            progress.giveBack();
+            return true;
+        }
+    }
+
+    private boolean writeAndGiveBack() {
+        try {
+            final long appended = progress.appended();
+            if (!progress.poisoned() && !level.isDue() && appended - written <= softEnd - batch.position()) {
+                writeBatch(appended);
+                force();
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            fail(e);
+        }
+        final long reached = written;
+        progress.giveBack();
+        // Whoever found the work lent has woken nobody.
+        return progress.appended() != reached || progress.closing() || progress.poisoned() || level.isDue();
+    }
+
     private void reachLevel() {
         try {
             level.reach();
@@ -250,9 +295,15 @@ final class LogWriter implements Runnable {
 
     /** Writes what is still to be written, makes it durable, and only then says so. */
     private void force() throws IOException {
-        meter.begin(System.nanoTime());
+        final long beganNs = System.nanoTime();
+        meter.begin(beganNs);
         batch.force();
-        meter.end(nextIndex - 1, nextRecordSeq - 1 - durableRecordSeq, System.nanoTime());
+        final long endedNs = System.nanoTime();
+        meter.end(nextIndex - 1, nextRecordSeq - 1 - durableRecordSeq, endedNs);
+        quickForces = endedNs - beganNs <= QUICK_NS ? Math.min(quickForces + 1, QUICK_FORCES) : 0;
+        if (isQuick != (quickForces == QUICK_FORCES)) {
+            isQuick = quickForces == QUICK_FORCES;
+        }
         if (progress.poisoned()) { // by who forces zeros in the same file: what it was told of may be ours
             throw new IOException("the log has failed elsewhere");
         }

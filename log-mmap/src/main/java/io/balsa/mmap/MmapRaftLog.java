@@ -33,6 +33,8 @@ final class MmapRaftLog implements RaftLog {
     private static final int RESET_LENGTH = Records.HEADER + ResetEncoder.BLOCK_LENGTH;
     /** A pause between forces ends when one in so many bytes of the tail wait for it. */
     private static final int FILLING_SHARE = 4;
+    /** Of the tail: a longer batch is worth a thread of its own, while the loop takes the next entries. */
+    private static final int QUICK_BYTES = 16 << 10;
 
     private final Tail tail;
     private final Progress progress;
@@ -56,6 +58,8 @@ final class MmapRaftLog implements RaftLog {
     private final Deque<Long> unforcedConfigurations = new ArrayDeque<>();
 
     private Thread writerThread;
+    /** Whether the loop may force a batch itself: not where nobody waits for it, or the program chose the thread. */
+    private boolean isLendable;
     private long lastIndex;
     private long head;
     private long appended;
@@ -110,6 +114,7 @@ final class MmapRaftLog implements RaftLog {
         writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
             : Thread.ofPlatform().name(name + "-log").daemon().start(this::write);
         preparer.waiter(writerThread);
+        isLendable = factory.isEmpty() && !countsInMemory;
     }
 
     private void write() {
@@ -322,6 +327,28 @@ final class MmapRaftLog implements RaftLog {
         handOver();
     }
 
+    @Override
+    public boolean isBatchQuick() {
+        return published != appended && appended - published <= QUICK_BYTES && isLendable && progress.parked()
+            && writer.isQuick();
+    }
+
+    @Override
+    public void forceBatch(Runnable beforeWait) {
+        if (published == appended || !isLendable || !progress.borrow()) {
+            endBatch();
+            return;
+        }
+        inBatch = false;
+        published = appended;
+        progress.appended(appended);
+        beforeWait.run();
+        // From here on this thread may have lost the loop, and all of this object's state with it.
+        if (writer.writeBorrowed()) {
+            LockSupport.unpark(writerThread);
+        }
+    }
+
     /** Gives the log thread what was appended, with one fence and one wake-up for all of it. */
     private void handOver() {
         if (published != appended) {
@@ -338,8 +365,7 @@ final class MmapRaftLog implements RaftLog {
     }
 
     private void wakeWriter() {
-        if (progress.parked()) {
-            progress.parked(false);
+        if (progress.unpark()) {
             LockSupport.unpark(writerThread);
         }
     }

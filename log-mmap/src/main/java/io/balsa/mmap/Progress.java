@@ -18,8 +18,12 @@ final class Progress {
     private static final int DURABLE_ENTRY = 384;
     private static final int LIMIT_ALONE = 512;
     private static final int LIMIT_WITH_NEXT = 640;
-    private static final int PARKED = 768;
+    private static final int WRITER = 768;
     private static final int LENGTH = 896;
+    // Who may write: the log thread, nobody, or the thread that borrowed its work.
+    private static final int RUNNING = 0;
+    private static final int PARKED = 1;
+    private static final int LENT = 2;
 
     /** Where the poisoned log failed. */
     record Failure(String message, Throwable cause) {
@@ -87,12 +91,32 @@ final class Progress {
         return fields.getLongAcquire(LIMIT_WITH_NEXT);
     }
 
-    void parked(boolean parked) {
-        fields.putIntVolatile(PARKED, parked ? 1 : 0);
+    /** The log thread has nothing to write and is about to park. */
+    void park() {
+        fields.putIntVolatile(WRITER, PARKED);
     }
 
     boolean parked() {
-        return fields.getIntVolatile(PARKED) != 0;
+        return fields.getIntVolatile(WRITER) == PARKED;
+    }
+
+    /** Gives a parked log thread its work back, and returns whether it was parked. Any thread. */
+    boolean unpark() {
+        return parked() && fields.compareAndSetInt(WRITER, PARKED, RUNNING);
+    }
+
+    /** Takes over the work of a parked log thread, with all its state, until {@link #giveBack}. */
+    boolean borrow() {
+        return fields.compareAndSetInt(WRITER, PARKED, LENT);
+    }
+
+    void giveBack() {
+        fields.compareAndSetInt(WRITER, LENT, PARKED);
+    }
+
+    /** Whether the log thread may touch its state. */
+    boolean isWriterRunning() {
+        return fields.getIntVolatile(WRITER) == RUNNING;
     }
 
     /** The first failure stays, whichever thread meets it. */

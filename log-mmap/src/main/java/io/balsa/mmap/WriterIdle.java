@@ -36,12 +36,14 @@ final class WriterIdle {
             idleBy(strategy.get(), 0);
             return;
         }
-        progress.parked(true);
+        progress.park();
         // Whoever published before it could see that we park does not wake us.
         if (progress.appended() == seen && !progress.closing()) {
             LockSupport.parkNanos(this, PARK_NANOS);
         }
-        progress.parked(false);
+        while (!progress.unpark() && !progress.isWriterRunning()) { // the loop is forcing a batch itself
+            LockSupport.parkNanos(this, PARK_NANOS);
+        }
     }
 
     private void idleBy(IdleStrategy chosen, int work) {

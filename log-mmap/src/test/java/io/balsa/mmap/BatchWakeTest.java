@@ -30,7 +30,7 @@ class BatchWakeTest {
             MmapStorage.open(Directories.formatted(temp.resolve("node")), Directories.SMALL, "batch", polling)) {
             final RaftLog log = storage.log();
             final Progress progress = Directories.partOf(log, Progress.class);
-            progress.parked(true);
+            progress.park();
             log.beginBatch();
             Directories.append(log, 1, 8);
             assertTrue(progress.parked());

@@ -25,6 +25,7 @@ import io.balsa.raft.spi.Storage;
  *   6  committed entries                 RaftLog -> Applier -> StateMachine -> Completion
  *   7  reads that are linearizable now   Reads -> ReadCompletion
  *   8  applied entries for consumers     RaftLog -> Feeds
+ *   9  a short batch, if nothing waits   LoopForces -> RaftLog; by the thread that runs the cycle
  * }</pre>
  */
 public final class DutyCycle {
@@ -39,6 +40,7 @@ public final class DutyCycle {
     private final Wiring<?> parts;
     private final RaftCore core;
     private final RaftLog log;
+    private final LoopForces forces;
     private final long heartbeatNs;
     private final boolean countsInMemory;
     private final RaftLog.PersistedConsumer onPersisted;
@@ -56,6 +58,7 @@ public final class DutyCycle {
         core = parts.core;
         log = parts.log;
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
+        forces = new LoopForces(log, parts.baton, heartbeatNs);
         countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
         onPersisted = countsInMemory ? core::onPersisted : (index, term) -> {
             parts.stages.forced(index);
@@ -128,14 +131,26 @@ public final class DutyCycle {
             parts.stages.sent();
         }
         tellLevel();
-        log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
+        forces.onQuestions(parts.inbox.emptyAppends(), nowNs);
+        // Answers to a leader's earlier entries must not wait for the force of later ones.
+        if (!forces.plan(core.role() != Role.LEADER || core.commitIndex() >= core.persistedIndex(), nowNs)) {
+            log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
+        }
         parts.events.members(parts.configurations, core.commitIndex());
         final int applied = parts.applier.doWork();
         if (applied == LOOP_IS_GONE) {
             return LOOP_IS_GONE;
         }
         parts.events.ready(parts.applier.appliedTerm());
-        return work + applied + parts.reads.serve(parts.applier.appliedIndex()) + parts.feeds.doWork(nowNs);
+        final int served = parts.reads.serve(parts.applier.appliedIndex());
+        if (served > 0) {
+            forces.onRead(nowNs);
+        }
+        return work + applied + served + parts.feeds.doWork(nowNs);
+    }
+
+    LoopForces forces() {
+        return forces;
     }
 
     /** The log of a second founding holds no evidence against it, so the storage must. */

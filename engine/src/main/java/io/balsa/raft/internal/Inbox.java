@@ -108,6 +108,7 @@ public final class Inbox implements Transport.FrameHandler {
     private int row;
     private long nowNs;
     private long dropped;
+    private long emptyAppends;
     private volatile String otherCluster;
 
     Inbox(RaftCore core, RaftLog log, Links links, Outbox outbox, StateChecks checks, QuorumTrouble trouble,
@@ -443,6 +444,12 @@ public final class Inbox implements Transport.FrameHandler {
         }
         core.onAppendEntries(envelope.from(), term, round, prevLogIndex, prevLogTerm, leaderCommit, entries, nowNs);
         meters.onAppend(term, leaderCommit, nowNs);
+        emptyAppends += received.count() == 0 ? 1 : 0;
+    }
+
+    /** Returns how many AppendEntries without entries have arrived. */
+    long emptyAppends() {
+        return emptyAppends;
     }
 
     private void onAppendResult(int end) {

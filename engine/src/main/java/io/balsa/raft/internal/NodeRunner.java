@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a member's duty cycle on threads of its own, lets callers wait for it, and ends it. Of its two threads one is
- * the loop. The other watches, and takes the loop over when a call of the state machine is slow.
+ * the loop. The other watches, and takes the loop over when a call of the state machine, or a force of the
+ * loop's own, is slow.
  */
 @NullMarked
 public final class NodeRunner<R extends @Nullable Object> {
@@ -71,8 +72,8 @@ public final class NodeRunner<R extends @Nullable Object> {
     private final DutyCycle cycle;
     private final OffLoopVotes votes;
     private final ThreadPoolExecutor offLoop;
-    private final NodeThread first;
-    private final NodeThread second;
+    private volatile NodeThread first;
+    private volatile NodeThread second;
     private final String name;
     private final long patienceNs;
     private final LoopIdle idle;
@@ -112,8 +113,8 @@ public final class NodeRunner<R extends @Nullable Object> {
         status = cycle.status();
         metrics = NodeReports.metrics(parts, status);
         patienceNs = config.heartbeatInterval().toNanos() / 2;
-        first = new NodeThread(this, name + "-loop", this::run);
-        second = new NodeThread(this, name + "-watch", this::run);
+        first = new NodeThread(this, name + "-loop", () -> run(true));
+        second = new NodeThread(this, name + "-watch", () -> run(false));
         loop = first;
         idle = new LoopIdle(storage.log()::onProgress, transport.bell(), config.thrifty(), strategy);
         log = new NodeLog(logger, name);
@@ -160,6 +161,9 @@ public final class NodeRunner<R extends @Nullable Object> {
         try {
             listeners.logTo(GuardedLogger.of(RaftListener.class));
             parts.baton.watch();
+            if (factory.isEmpty()) { // a factory is asked for two threads, and a stalled force takes a third
+                cycle.forces().allow();
+            }
             if (factory.isPresent()) { // a thread that a pinned loop started would share its core
                 offLoop.allowCoreThreadTimeOut(false);
                 offLoop.prestartAllCoreThreads();
@@ -184,9 +188,9 @@ public final class NodeRunner<R extends @Nullable Object> {
         });
     }
 
-    private void run() {
+    private void run(boolean isLoop) {
         TimerSlack.lower();
-        boolean drives = first.isCurrent();
+        boolean drives = isLoop;
         while (drives ? drive() : watch()) {
             drives = !drives;
         }
@@ -211,23 +215,48 @@ public final class NodeRunner<R extends @Nullable Object> {
             }
             LockSupport.parkNanos(this, patienceNs / 2);
             warnings.logNews();
-            final long seen = parts.baton.call();
-            warnings.lookAtCompletions(seen == Baton.FREE && loop.isInUserCode(), loop);
+            final long inCall = parts.baton.call();
+            warnings.lookAtCompletions(inCall == Baton.FREE && loop.isInUserCode(), loop);
+            final long seen = inCall == Baton.FREE ? -cycle.forces().underWay() : inCall;
             if (seen != call) {
                 call = seen;
                 sinceNs = System.nanoTime();
                 looks = 0;
             } else if (seen != Baton.FREE && ++looks >= 2 && System.nanoTime() - sinceNs >= patienceNs
-                && parts.baton.take(seen)) {
+                && (seen > 0 ? parts.baton.take(seen) : cycle.forces().take(-seen))) {
+                final NodeThread former = loop;
                 loop = first.isCurrent() ? first : second;
                 Thread.currentThread().setName(name + "-loop");
+                if (seen < 0) {
+                    replace(former);
+                }
                 return true;
             }
         }
         return false;
     }
 
-    /** Runs duty cycles. Returns true when the loop was taken away, false when the node has ended. */
+    /**
+     * Starts another thread to watch, since the state machine goes on while the disk stalls. The thread in the force
+     * ends with it, and closing the log waits for that.
+     */
+    private void replace(NodeThread stalled) {
+        stalled.thread().setName(name + "-force");
+        try {
+            final NodeThread next = new NodeThread(this, name + "-watch", () -> run(false));
+            if (stalled == first) {
+                first = next;
+            } else {
+                second = next;
+            }
+            next.start();
+        } catch (OutOfMemoryError e) {
+            running = false;
+            attempt(() -> stopsBecauseOf(e));
+        }
+    }
+
+    /** Runs duty cycles. Returns true when this thread is to watch now, false when it is to end. */
     private boolean drive() {
         @Nullable
         Throwable failure = null;
@@ -253,7 +282,12 @@ public final class NodeRunner<R extends @Nullable Object> {
                 if (parts.applier.heldUpAt() != 0) {
                     warnings.logNews(); // the thread that watches is in that call
                 }
-                if (work > 0) {
+                if (cycle.forces().isPlanned()) {
+                    if (!cycle.forces().force(cycleNs, nowNs())) {
+                        return false; // another thread has taken its place
+                    }
+                    idle.worked(cycleNs);
+                } else if (work > 0) {
                     idle.worked(cycleNs);
                 } else {
                     idle.rest(cycleNs, cycle.restNs());

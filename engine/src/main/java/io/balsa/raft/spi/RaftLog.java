@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
  *
  * <p>Appends and truncations take effect in memory at once and reach the disk later, in order, on the log's own thread.
  * No entry counts before {@link #pollPersisted} says so; when it does, {@link Durability} tells. All methods belong to
- * the loop thread and none waits for the disk (a read of old entries may take a page fault).
+ * the loop thread and none but {@link #forceBatch} waits for the disk (a read of old entries may take a page fault).
  */
 public interface RaftLog extends AutoCloseable {
     /** Opens a term (thesis §6.4); carries no command. */
@@ -172,6 +172,26 @@ public interface RaftLog extends AutoCloseable {
 
     /** Lets the log write what was appended since {@link #beginBatch}. */
     default void endBatch() {
+    }
+
+    /**
+     * Returns whether the caller might as well force the open batch itself: it is short, the log's thread sleeps, and
+     * recent forces were quick.
+     */
+    default boolean isBatchQuick() {
+        return false;
+    }
+
+    /**
+     * Ends the batch, and writes and forces it on the calling thread if the log's own still sleeps. That saves two
+     * wake-ups. It is the one method that waits for the disk. It throws nothing: {@link #pollPersisted} reports the
+     * outcome.
+     *
+     * @param beforeWait is run before the disk is touched, if it is. From then on another thread may be the loop and
+     *                   call this log, while this call goes on
+     */
+    default void forceBatch(Runnable beforeWait) {
+        endBatch();
     }
 
     /**

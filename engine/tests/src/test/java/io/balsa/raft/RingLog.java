@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.BitUtil;
@@ -33,6 +35,10 @@ final class RingLog implements RaftLog {
     volatile int memoryBytes = Integer.MAX_VALUE;
     volatile boolean failsToClose;
     volatile boolean closed;
+    /** Whether the loop may force batches itself, and what such a force does. */
+    volatile boolean isQuick;
+    volatile Runnable force = () -> {};
+    final AtomicInteger forcedByLoop = new AtomicInteger();
     boolean inBatch;
     int appendedInBatches;
 
@@ -112,6 +118,21 @@ final class RingLog implements RaftLog {
     @Override
     public void endBatch() {
         inBatch = false;
+    }
+
+    @Override
+    public boolean isBatchQuick() {
+        return isQuick && reportedIndex != lastIndex && !stalled;
+    }
+
+    @Override
+    public void forceBatch(Runnable beforeWait) {
+        inBatch = false;
+        stalled = true;
+        forcedByLoop.incrementAndGet();
+        beforeWait.run();
+        force.run();
+        stalled = false;
     }
 
     @Override

@@ -1,0 +1,103 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A loop that forces a batch itself loses nothing of its duties when that force stalls. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class LoopForcesTest {
+    private static final int HEARTBEATS = 10;
+
+    private final NodeGroup group = new NodeGroup(3, Duration.ofSeconds(1), Duration.ofMillis(50));
+    private final CompletableFuture<Thread> stalled = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private int leader;
+    private int follower;
+    private int commands;
+
+    @BeforeEach
+    void elect() {
+        leader = group.leader();
+        follower = leader % 3 + 1;
+    }
+
+    @AfterEach
+    void close() {
+        released.complete(true);
+        group.close();
+    }
+
+    private void commit() {
+        assertInstanceOf(Outcome.Committed.class, group.propose(leader, commands++));
+    }
+
+    private void stallLoopOf(int id) {
+        final RingLog log = group.storage(id).log;
+        log.force = () -> {
+            stalled.complete(Thread.currentThread());
+            released.join();
+        };
+        log.isQuick = true;
+        while (!stalled.isDone()) {
+            commit();
+        }
+    }
+
+    @Test
+    void heartbeatsAndTheStateMachineGoOnDuringAStalledForce() throws InterruptedException {
+        final long term = group.node(leader).status().term();
+        stallLoopOf(follower);
+        group.heartbeatsPass(leader, HEARTBEATS);
+        commit();
+        group.allApplied(commands, follower);
+        assertTrue(group.node(follower).status().durableIndex() < group.node(follower).status().appliedIndex());
+
+        group.machine(follower).dwellOn(commands);
+        commit();
+        group.machine(follower).awaitEntered();
+        group.heartbeatsPass(leader, HEARTBEATS); // so a slow call is taken over as well
+        group.machine(follower).release();
+        assertEquals(1, group.storage(follower).log.forcedByLoop.get());
+
+        released.complete(true);
+        assertTrue(stalled.join().join(NodeGroup.LONG), "the thread that lost the loop ends");
+        while (group.storage(follower).log.forcedByLoop.get() < 3) {
+            commit();
+        }
+        group.allApplied(commands, 1, 2, 3);
+        assertEquals(term, group.node(follower).status().term());
+        group.endsWith(commands);
+    }
+
+    @Test
+    void aFollowerVotesDuringAStalledForce() {
+        stallLoopOf(follower);
+        final int other = follower % 3 + 1;
+        commit();
+        group.allApplied(commands, other);
+        final long term = group.node(leader).status().term();
+        group.node(leader).close();
+        group.until(() -> group.node(other).status().term() > term
+            && group.node(other).status().leaderId() != Outcome.Rejected.NO_LEADER, "both have elected a leader");
+    }
+
+    @Test
+    void aLeaderCommitsOnTheOtherDisksDuringAStalledForce() {
+        final long term = group.node(leader).status().term();
+        stallLoopOf(leader);
+        commit();
+        assertInstanceOf(ReadOutcome.Readable.class, group.node(leader).awaitReadable(NodeGroup.LONG));
+        final RaftStatus status = group.node(leader).status();
+        assertTrue(status.durableIndex() < status.commitIndex());
+        assertEquals(term, status.term());
+    }
+}
