@@ -241,9 +241,12 @@ class MixedVersionsIT {
             for (final Map.Entry<String, Path> version : versions.entrySet()) {
                 final String what = version.getKey() + " on a " + (killed ? "killed" : "stopped") + " node " + state;
                 former = version.getValue();
-                final String said = assertTimeoutPreemptively(PATIENCE, () -> refusalOfFormer(node), what + " runs");
-                assertTrue(said.contains("start the program"), what + ": " + said);
-                assertEquals(before, digests(node), what);
+                for (final String[] options : List.of(new String[0], new String[] {"--rebuild"})) {
+                    final String said =
+                        assertTimeoutPreemptively(PATIENCE, () -> refusalOfFormer(node, options), what + " runs");
+                    assertTrue(said.contains("start the program"), what + ": " + said);
+                    assertEquals(before, digests(node), what);
+                }
             }
             assertServesAgain(node);
         }
@@ -419,9 +422,9 @@ class MixedVersionsIT {
         assertTrue(said.contains(reason) && said.contains("; start the program that wrote it"), said);
     }
 
-    private String refusalOfFormer(int node) throws Exception {
+    private String refusalOfFormer(int node, String... options) throws Exception {
         cluster.runs(node, former);
-        cluster.start(node, PATIENT);
+        cluster.start(node, Stream.concat(Stream.of(options), Stream.of(PATIENT)).toArray(String[]::new));
         assertEquals(ExitStatus.FAILED, cluster.awaitExit(node));
         return cluster.lastMessage(node);
     }
