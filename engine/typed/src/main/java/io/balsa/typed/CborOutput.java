@@ -81,9 +81,7 @@ final class CborOutput {
         }
         if (ascii == text.length()) {
             head(Cbor.TEXT, ascii);
-            for (int i = 0; i < ascii; i++) {
-                put(text.charAt(i));
-            }
+            putAscii(text);
         } else if (isWellFormed(text, ascii)) {
             string(Cbor.TEXT, text.getBytes(UTF_8));
         } else {
@@ -91,6 +89,25 @@ final class CborOutput {
             chars.asCharBuffer().put(text);
             string(Cbor.BYTES, chars.array());
         }
+    }
+
+    @SuppressWarnings("deprecation") // it copies the low byte of each character, and allocates nothing
+    private void putAscii(String text) {
+        int done = 0;
+        while (done < text.length()) {
+            final int count = roomFor(text.length() - done);
+            text.getBytes(done, done + count, bytes, length);
+            length += count;
+            done += count;
+        }
+    }
+
+    /** Returns how many of so many bytes fit now, at least one. */
+    private int roomFor(int wanted) {
+        if (length == bytes.length) {
+            makeRoom(wanted);
+        }
+        return Math.min(wanted, bytes.length - length);
     }
 
     private static boolean isWellFormed(String text, int from) {
@@ -109,10 +126,7 @@ final class CborOutput {
         head(kind, content.length);
         int done = 0;
         while (done < content.length) {
-            if (length == bytes.length) {
-                makeRoom(content.length - done);
-            }
-            final int count = Math.min(content.length - done, bytes.length - length);
+            final int count = roomFor(content.length - done);
             System.arraycopy(content, done, bytes, length, count);
             length += count;
             done += count;
