@@ -239,7 +239,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         final Submissions submissions = runner.parts().submissions();
         submissions.offer(submission);
         runner.wake();
-        return submission.await(() -> submissions.obstacle(submission));
+        return submissions.await(submission);
     }
 
     /**

@@ -59,6 +59,7 @@ import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.BufferGrowth;
@@ -251,7 +252,8 @@ public final class Wiring<R> {
             submissions = new Submissions(config,
                 new LeaderRoute(core, links, credentials, outbox, forwarded, this::isCaughtUp),
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
-                callers.meters(), stages, leadership::get);
+                callers.meters(), stages, leadership::get, new Alarm(Thread.ofPlatform().daemon()
+                    .name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory()));
             streams = new Streams(config, submissions, leadership::get,
                 () -> looks.ask(() -> true, Reading.ANYWHERE, proposals), this::isCaughtUp);
             applier.answerTo(submissions);

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Levels;
 
@@ -138,9 +139,10 @@ public final class Submission<T> {
     }
 
     /** Waits for the outcome, in the caller's thread. */
-    public SubmitOutcome<T> await(Supplier<SubmitOutcome.Reason> obstacle) {
+    public SubmitOutcome<T> await(Alarm alarm, Supplier<SubmitOutcome.Reason> obstacle) {
         waiter = Thread.currentThread(); // before the first look: the loop either sees it, or has answered
         final long startNs = System.nanoTime();
+        final Alarm.Sleeper sleeper = alarm.enter(timeoutNs);
         for (boolean isFirst = true; !outcome.isDone(); isFirst = false) {
             final long waitedNs = isFirst ? 0 : System.nanoTime() - startNs;
             if (Thread.currentThread().isInterrupted()) {
@@ -150,9 +152,10 @@ public final class Submission<T> {
             } else if (Thread.currentThread() instanceof ForkJoinWorkerThread) {
                 parkInPool(timeoutNs - waitedNs);
             } else {
-                LockSupport.parkNanos(this, timeoutNs - waitedNs);
+                sleeper.park(this, timeoutNs - waitedNs);
             }
         }
+        sleeper.leave();
         waiter = null;
         return outcome.join();
     }

@@ -14,6 +14,7 @@ import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.call.CallMeters;
 import io.balsa.raft.internal.status.Stages;
+import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.spi.Levels;
 import org.agrona.collections.LongArrayQueue;
 
@@ -34,6 +35,7 @@ public final class Submissions {
     private final LeaderRoute route;
     private final SessionLimits limits;
     private final Stages stages;
+    private final Alarm alarm;
     private final Supplier<Leadership> leadership;
     private final int nodeId;
     private final long origin;
@@ -66,7 +68,8 @@ public final class Submissions {
 
     /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
     public Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin, CallMeters meters,
-                       Stages stages, Supplier<Leadership> leadership) {
+                       Stages stages, Supplier<Leadership> leadership, Alarm alarm) {
+        this.alarm = alarm;
         this.leadership = leadership;
         this.stages = stages;
         this.route = route;
@@ -81,6 +84,11 @@ public final class Submissions {
     public <T> Submission<T> offer(Submission<T> submission) {
         queue.offer(submission);
         return submission;
+    }
+
+    /** Waits for the outcome of a submission that was offered, in the caller's thread. */
+    public <T> SubmitOutcome<T> await(Submission<T> submission) {
+        return submission.await(alarm, () -> obstacle(submission));
     }
 
     /** Begins an attempt of one of this member's streams, also during an orderly stop. Returns its outcome. */
@@ -106,7 +114,7 @@ public final class Submissions {
     }
 
     /** Why a submission that is still unsent has had to wait. Any thread. */
-    public SubmitOutcome.Reason obstacle(Submission<?> submission) {
+    private SubmitOutcome.Reason obstacle(Submission<?> submission) {
         final Leadership known = leadership.get();
         if (known.level() < submission.level()) {
             return known.hasLeader() ? route.lackOfLevel() : SubmitOutcome.Reason.NO_LEADER;
@@ -385,5 +393,6 @@ public final class Submissions {
         early.forEach(abandon);
         held.forEach(abandon);
         pending.forEach(abandon);
+        alarm.close();
     }
 }

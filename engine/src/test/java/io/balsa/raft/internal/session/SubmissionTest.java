@@ -8,6 +8,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.thread.Alarm;
 import org.junit.jupiter.api.Test;
 
 /** Waits for outcomes in the only worker of a pool. */
@@ -30,12 +31,20 @@ class SubmissionTest {
         }
     }
 
+    @Test
+    void aVirtualThreadTimesOutWithoutTheLoop() throws Exception {
+        final Submission<Long> submission = Submission.ofSession(Duration.ofMillis(500));
+        assertEquals(new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.NO_LEADER), CompletableFuture.supplyAsync(
+            () -> submission.await(new Alarm(Thread::new), () -> SubmitOutcome.Reason.NO_LEADER),
+            Thread::startVirtualThread).get());
+    }
+
     private static SubmitOutcome<Long> awaitIn(ForkJoinPool pool, Submission<Long> submission, Runnable first)
         throws Exception {
         // Unlike a task of the pool, this future is never run by the thread that waits for it.
         return CompletableFuture.supplyAsync(() -> {
             first.run();
-            return submission.await(() -> SubmitOutcome.Reason.NO_LEADER);
+            return submission.await(new Alarm(Thread::new), () -> SubmitOutcome.Reason.NO_LEADER);
         }, pool).get();
     }
 }

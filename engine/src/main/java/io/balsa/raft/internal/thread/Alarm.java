@@ -1,0 +1,118 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.raft.spi.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets virtual threads begin a long wait without a timer. The JDK schedules and cancels a task on another thread for
+ * each timed park, which costs a quarter of a blocking call. Here one thread wakes all that still wait after a tenth of
+ * a second, and only those set a timer. It runs while there are callers, apart from the loop, which may hang.
+ */
+public final class Alarm {
+    private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LONG_WAIT_NS = 5 * PERIOD_NS;
+    private static final Sleeper AWAKE = new Sleeper(null);
+
+    private final ThreadFactory factory;
+    private final AtomicReference<@Nullable Sleeper> newest = new AtomicReference<>();
+    private final AtomicBoolean running = new AtomicBoolean();
+    private volatile @Nullable Thread ringer;
+    private volatile boolean closed;
+
+    /** One wait of one thread. */
+    public static final class Sleeper {
+        private volatile @Nullable Thread thread;
+        private @Nullable Sleeper earlier;
+
+        private Sleeper(@Nullable Thread thread) {
+            this.thread = thread;
+        }
+
+        /** Parks the waiting thread for at most so long, as {@link LockSupport#parkNanos} does. */
+        public void park(Object blocker, long nanos) {
+            if (thread == null) {
+                LockSupport.parkNanos(blocker, nanos);
+            } else {
+                LockSupport.park(blocker);
+            }
+        }
+
+        /** Ends the wait. */
+        public void leave() {
+            if (thread != null) {
+                thread = null;
+            }
+        }
+    }
+
+    public Alarm(ThreadFactory factory) {
+        this.factory = factory;
+    }
+
+    /** Begins a wait of the calling thread that lasts at most so long. */
+    public Sleeper enter(long timeoutNs) {
+        if (!Thread.currentThread().isVirtual() || timeoutNs < LONG_WAIT_NS || closed) {
+            return AWAKE;
+        }
+        final Sleeper sleeper = new Sleeper(Thread.currentThread());
+        do {
+            sleeper.earlier = newest.get();
+        } while (!newest.compareAndSet(sleeper.earlier, sleeper));
+        if (!running.get() && running.compareAndSet(false, true)) {
+            start();
+        }
+        return sleeper;
+    }
+
+    private void start() {
+        try {
+            final Thread thread = factory.newThread(this::run);
+            ringer = thread;
+            thread.start();
+        } catch (Error noThread) { // each caller sets its own timer then
+            running.set(false);
+            ring();
+        }
+    }
+
+    private void run() {
+        try {
+            do {
+                Thread.interrupted(); // with the mark no park lasts
+                LockSupport.parkNanos(this, closed ? 0 : PERIOD_NS);
+            } while (ring() && !closed);
+        } finally {
+            running.set(false);
+            ring(); // those who have just seen it run
+        }
+    }
+
+    /** Wakes all that wait. Returns whether any has entered since the last call. */
+    private boolean ring() {
+        final Sleeper first = newest.getAndSet(null);
+        for (Sleeper sleeper = first; sleeper != null; sleeper = sleeper.earlier) {
+            final Thread thread = sleeper.thread;
+            if (thread != null) {
+                sleeper.thread = null;
+                LockSupport.unpark(thread);
+            }
+        }
+        return first != null;
+    }
+
+    /** Ends the thread, and waits a little for it. Later waits set their own timers. */
+    public void close() {
+        closed = true;
+        final Thread thread = ringer;
+        if (thread != null) {
+            LockSupport.unpark(thread);
+            Threads.join(thread, LONG_WAIT_NS);
+        }
+    }
+}
