@@ -23,7 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The log thread: brings records from the tail to the segment, forces, says so. Group commit needs no timer: the next
- * batch is whatever came in during the last force.
+ * batch is whatever came in during the last force. While it sleeps, the loop may {@link #writeBorrowed borrow} its
+ * work, and with it all that belongs to the log thread.
  */
 final class LogWriter implements Runnable {
     // Bounds how long the first entry of a batch waits for the last.
@@ -54,6 +55,7 @@ final class LogWriter implements Runnable {
     private final WriterIdle idle;
     private final ForcePause pause;
     private final LogLevel level;
+    private final Progress.Failure lateFailure;
     private final StaleBytes stale;
     private final EntryPacker packer;
     private final boolean documentPerEntry;
@@ -103,6 +105,8 @@ final class LogWriter implements Runnable {
         this.pause = new ForcePause(progress,
             identity.durability() == Durability.MEMORY_QUORUM ? config.forcePause().toNanos() : 0);
         this.level = level;
+        this.lateFailure = new Progress.Failure(runDirectory + ": a write failed on a mapped page or for lack of "
+            + "memory; nothing since counts as durable, stop this node and check the disk and the heap", null);
         this.packer = new EntryPacker(tail);
         this.documentPerEntry = config.documentPerEntry();
         this.nextIndex = recovered.lastIndex() + 1;
@@ -202,8 +206,8 @@ final class LogWriter implements Runnable {
     boolean writeBorrowed() {
         try {
             return writeAndGiveBack();
-        } catch (InternalError late) { // the JVM throws the fault of a mapped page at a point of its choice
-            fail(late);
+        } catch (Error late) { // the JVM throws the fault of a mapped page at a point of its choice; or no memory
+            progress.poison(lateFailure);
             progress.giveBack();
             return true;
         }

@@ -120,9 +120,14 @@ final class Progress {
     }
 
     /** The first failure stays, whichever thread meets it. */
-    synchronized void poison(String message, Throwable cause) {
+    void poison(String message, Throwable cause) {
+        poison(new Failure(message, cause));
+    }
+
+    /** As above, without taking memory. */
+    synchronized void poison(Failure first) {
         if (failure == null) {
-            failure = new Failure(message, cause);
+            failure = first;
             listener.run();
         }
     }

@@ -99,7 +99,11 @@ final class Promised {
                 terms.put(index, term);
                 storage.log().append(term, RaftLog.COMMAND, command, 0, command.capacity());
             }
-            storage.log().endBatch();
+            if (parts > 1 && last / parts % 2 == 0) {
+                storage.log().forceBatch(() -> {});
+            } else {
+                storage.log().endBatch();
+            }
             await(() -> !durable.isEmpty() && durable.lastKey() >= last, "entry " + last + " is durable");
         }
     }

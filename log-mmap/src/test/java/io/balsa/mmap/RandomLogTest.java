@@ -77,7 +77,11 @@ class RandomLogTest {
         for (int left = random.nextInt(200); left > 0 && storage.log().roomFor(200) == RaftLog.Room.YES; left--) {
             append(random, random.nextInt(200));
         }
-        storage.log().endBatch();
+        if (random.nextBoolean()) {
+            storage.log().forceBatch(() -> {});
+        } else {
+            storage.log().endBatch();
+        }
     }
 
     private void append(Random random) {

@@ -34,6 +34,7 @@ public final class DutyCycle {
 
     private static final int FRAMES_PER_CYCLE = 64;
     private static final int PROPOSALS_PER_CYCLE = 1024;
+    private static final int FEW_ENTRIES = 128;
     /** Between two attempts at what the log or the transport has no room for now. */
     private static final long BUSY_NS = 1_000_000;
 
@@ -58,7 +59,7 @@ public final class DutyCycle {
         core = parts.core;
         log = parts.log;
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
-        forces = new LoopForces(log, parts.baton, heartbeatNs);
+        forces = new LoopForces(log, parts.baton, heartbeatNs, System::nanoTime);
         countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
         onPersisted = countsInMemory ? core::onPersisted : (index, term) -> {
             parts.stages.forced(index);
@@ -131,9 +132,8 @@ public final class DutyCycle {
             parts.stages.sent();
         }
         tellLevel();
-        forces.onQuestions(parts.inbox.emptyAppends(), nowNs);
-        // Answers to a leader's earlier entries must not wait for the force of later ones.
-        if (!forces.plan(core.role() != Role.LEADER || core.commitIndex() >= core.persistedIndex(), nowNs)) {
+        forces.lookForReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
+        if (!forces.plan(isIdle(), nowNs)) {
             log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
         }
         parts.events.members(parts.configurations, core.commitIndex());
@@ -142,11 +142,13 @@ public final class DutyCycle {
             return LOOP_IS_GONE;
         }
         parts.events.ready(parts.applier.appliedTerm());
-        final int served = parts.reads.serve(parts.applier.appliedIndex());
-        if (served > 0) {
-            forces.onRead(nowNs);
-        }
-        return work + applied + served + parts.feeds.doWork(nowNs);
+        return work + applied + parts.reads.serve(parts.applier.appliedIndex()) + parts.feeds.doWork(nowNs);
+    }
+
+    /** Answers to a leader's earlier entries must not wait for the force of later ones. */
+    private boolean isIdle() {
+        return core.commitIndex() - parts.applier.appliedIndex() <= FEW_ENTRIES
+            && (core.role() != Role.LEADER || core.commitIndex() >= core.persistedIndex());
     }
 
     LoopForces forces() {

@@ -108,7 +108,7 @@ public final class Inbox implements Transport.FrameHandler {
     private int row;
     private long nowNs;
     private long dropped;
-    private long emptyAppends;
+    private long heartbeats;
     private volatile String otherCluster;
 
     Inbox(RaftCore core, RaftLog log, Links links, Outbox outbox, StateChecks checks, QuorumTrouble trouble,
@@ -442,14 +442,14 @@ public final class Inbox implements Transport.FrameHandler {
             // Entries we cannot take now are as good as lost on the way, but the leader was heard.
             entries = EntryBatch.NONE;
         }
+        heartbeats += received.count() == 0 && leaderCommit <= core.commitIndex() ? 1 : 0;
         core.onAppendEntries(envelope.from(), term, round, prevLogIndex, prevLogTerm, leaderCommit, entries, nowNs);
         meters.onAppend(term, leaderCommit, nowNs);
-        emptyAppends += received.count() == 0 ? 1 : 0;
     }
 
-    /** Returns how many AppendEntries without entries have arrived. */
-    long emptyAppends() {
-        return emptyAppends;
+    /** Returns how many AppendEntries have brought neither entries nor a higher commit index. */
+    long heartbeats() {
+        return heartbeats;
     }
 
     private void onAppendResult(int end) {

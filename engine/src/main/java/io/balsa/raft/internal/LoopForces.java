@@ -1,9 +1,11 @@
 package io.balsa.raft.internal;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.spi.RaftLog;
+import org.agrona.LangUtil;
 
 /**
  * Lets the loop force a short batch itself while it has nothing else to do, which saves waking the log thread and being
@@ -14,11 +16,11 @@ final class LoopForces {
     /** In place of the number of a force. */
     static final long NONE = 0;
 
-    /** After other work, the loop stays free for more of it for so long. */
+    /** After a read, the loop stays free for the next ones for so long. */
     private static final long QUIET_NS = 20_000_000;
-    /** The state machine runs before the force. After a cycle of this length, the two overlap again for a while. */
-    private static final long LONG_CYCLE_NS = 250_000;
-    private static final int CYCLES_OF_OVERLAP = 8;
+    /** The state machine runs before the force. Where it takes longer, the two overlap again for so many batches. */
+    private static final long LONGEST_DELAY_NS = 100_000;
+    private static final int BATCHES_OF_OVERLAP = 32;
 
     private final RaftLog log;
     private final Baton baton;
@@ -26,17 +28,24 @@ final class LoopForces {
     /** The number of the force that the loop is in; its negative while a former loop is still in it. */
     private final AtomicLong underWay = new AtomicLong(NONE);
     private final Runnable begin = this::begin;
+    private final LongSupplier clock;
+    /** What a force threw on a thread that had lost the loop. */
+    private volatile Throwable failure;
     private boolean isAllowed;
     private boolean isPlanned;
+    private long plannedNs;
     private long count;
+    private int overlapsLeft;
     private long busyUntilNs;
-    private long questions;
+    private long reads;
+    private long heartbeats;
     private long nextHeartbeatNs;
 
-    LoopForces(RaftLog log, Baton baton, long heartbeatNs) {
+    LoopForces(RaftLog log, Baton baton, long heartbeatNs, LongSupplier clock) {
         this.log = log;
         this.baton = baton;
         this.heartbeatNs = heartbeatNs;
+        this.clock = clock;
     }
 
     /** Promises that a thread watches, and that {@link #force} follows each cycle that has planned one. */
@@ -44,18 +53,19 @@ final class LoopForces {
         isAllowed = true;
     }
 
-    /** A caller was served who needs no disk, and whose next request a force would delay. */
-    void onRead(long nowNs) {
-        busyUntilNs = nowNs + QUIET_NS;
-    }
-
-    /** Takes the number of the leader's messages without entries. Beyond its heartbeats, they confirm reads. */
-    void onQuestions(long soFar, long nowNs) {
-        if (soFar != questions) {
-            if (nowNs < nextHeartbeatNs) {
-                onRead(nowNs);
-            }
-            questions = soFar;
+    /**
+     * Notices reads, which need no disk and which a force would delay.
+     *
+     * @param readsSoFar      grows with each read that this member is asked for or confirms
+     * @param heartbeatsSoFar of the leader; those beyond its usual pace confirm its reads
+     */
+    void lookForReads(long readsSoFar, long heartbeatsSoFar, long nowNs) {
+        if (readsSoFar != reads || (heartbeatsSoFar != heartbeats && nowNs < nextHeartbeatNs)) {
+            reads = readsSoFar;
+            busyUntilNs = nowNs + QUIET_NS;
+        }
+        if (heartbeatsSoFar != heartbeats) {
+            heartbeats = heartbeatsSoFar;
             nextHeartbeatNs = nowNs + heartbeatNs / 2;
         }
     }
@@ -63,11 +73,20 @@ final class LoopForces {
     /**
      * Decides whether the log's batch stays open for {@link #force}.
      *
-     * @param isIdle whether the member expects nothing before the force ends
+     * @param isIdle whether the member has little to apply, and expects nothing before the force ends
      */
     boolean plan(boolean isIdle, long nowNs) {
+        if (failure != null) {
+            LangUtil.rethrowUnchecked(failure);
+        }
         isPlanned = isAllowed && isIdle && nowNs >= busyUntilNs && !baton.isAway() && underWay.get() == NONE
             && log.isBatchQuick();
+        if (isPlanned && overlapsLeft > 0) {
+            overlapsLeft--;
+            isPlanned = false;
+        } else if (isPlanned) {
+            plannedNs = clock.getAsLong();
+        }
         return isPlanned;
     }
 
@@ -80,13 +99,17 @@ final class LoopForces {
      *
      * @return false when the loop was taken meanwhile: the calling thread must not touch the node any more
      */
-    boolean force(long cycleBeganNs, long nowNs) {
+    boolean force() {
         isPlanned = false;
-        if (nowNs - cycleBeganNs > LONG_CYCLE_NS) {
-            busyUntilNs = Math.max(busyUntilNs, nowNs + CYCLES_OF_OVERLAP * LONG_CYCLE_NS);
+        if (clock.getAsLong() - plannedNs > LONGEST_DELAY_NS) {
+            overlapsLeft = BATCHES_OF_OVERLAP;
         }
         baton.beginBatch(); // keeps the thread that watches up
-        log.forceBatch(begin);
+        try {
+            log.forceBatch(begin);
+        } catch (Throwable e) {
+            failure = e; // ends the node in the next cycle, whichever thread runs that
+        }
         if (underWay.getAndSet(NONE) < NONE) {
             return false;
         }

@@ -283,7 +283,7 @@ public final class NodeRunner<R extends @Nullable Object> {
                     warnings.logNews(); // the thread that watches is in that call
                 }
                 if (cycle.forces().isPlanned()) {
-                    if (!cycle.forces().force(cycleNs, nowNs())) {
+                    if (!cycle.forces().force()) {
                         return false; // another thread has taken its place
                     }
                     idle.worked(cycleNs);

@@ -6,9 +6,10 @@ import org.agrona.DirectBuffer;
  * The durable log of one node: entries {@code firstIndex..lastIndex}, without gaps. It begins at index 1, until entries
  * that a snapshot covers are dropped from its front.
  *
- * <p>Appends and truncations take effect in memory at once and reach the disk later, in order, on the log's own thread.
- * No entry counts before {@link #pollPersisted} says so; when it does, {@link Durability} tells. All methods belong to
- * the loop thread and none but {@link #forceBatch} waits for the disk (a read of old entries may take a page fault).
+ * <p>Appends and truncations take effect in memory at once and reach the disk later, in order, as a rule on the log's
+ * own thread. No entry counts before {@link #pollPersisted} says so; when it does, {@link Durability} tells. All
+ * methods belong to the loop thread, and only {@link #forceBatch} waits for the disk (a read of old entries may take a
+ * page fault).
  */
 public interface RaftLog extends AutoCloseable {
     /** Opens a term (thesis §6.4); carries no command. */
@@ -175,8 +176,8 @@ public interface RaftLog extends AutoCloseable {
     }
 
     /**
-     * Returns whether the caller might as well force the open batch itself: it is short, the log's thread sleeps, and
-     * recent forces were quick.
+     * Returns whether the open batch suits {@link #forceBatch}: it is short, the log's thread sleeps, and recent forces
+     * were quick.
      */
     default boolean isBatchQuick() {
         return false;
@@ -196,7 +197,7 @@ public interface RaftLog extends AutoCloseable {
 
     /**
      * Sets a callback for when {@link #pollPersisted} may have news, including a failure. It is short, and
-     * run on a thread of the log.
+     * run on a thread of the log, or within {@link #forceBatch}.
      *
      * @return false if this log has no callback and must be polled
      */

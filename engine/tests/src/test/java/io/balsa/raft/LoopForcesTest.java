@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A loop that forces a batch itself loses nothing of its duties when that force stalls. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -44,7 +47,9 @@ class LoopForcesTest {
         final RingLog log = group.storage(id).log;
         log.force = () -> {
             stalled.complete(Thread.currentThread());
-            released.join();
+            if (!released.join()) {
+                throw new OutOfMemoryError("planted");
+            }
         };
         log.isQuick = true;
         while (!stalled.isDone()) {
@@ -88,6 +93,30 @@ class LoopForcesTest {
         group.node(leader).close();
         group.until(() -> group.node(other).status().term() > term
             && group.node(other).status().leaderId() != Outcome.Rejected.NO_LEADER, "both have elected a leader");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aForceThatThrowsEndsTheNodeOnTheThreadThatHasTheLoop(boolean isTakenOver) {
+        if (!isTakenOver) {
+            released.complete(false);
+        }
+        stallLoopOf(follower);
+        if (isTakenOver) {
+            group.heartbeatsPass(leader, 2);
+            released.complete(false);
+        }
+        assertTrue(group.node(follower).ended().join().orElseThrow().contains("planted"));
+        assertEquals(isTakenOver, group.storage(follower).log.closedBy != stalled.join());
+        assertEquals(1, group.storage(follower).log.closes.get());
+    }
+
+    @Test
+    void aNodeClosesDuringAStalledForce() {
+        stallLoopOf(follower);
+        group.node(follower).close();
+        assertEquals(Optional.empty(), group.node(follower).ended().join());
+        assertEquals(1, group.storage(follower).log.closes.get());
     }
 
     @Test

@@ -39,6 +39,8 @@ final class RingLog implements RaftLog {
     volatile boolean isQuick;
     volatile Runnable force = () -> {};
     final AtomicInteger forcedByLoop = new AtomicInteger();
+    final AtomicInteger closes = new AtomicInteger();
+    volatile Thread closedBy;
     boolean inBatch;
     int appendedInBatches;
 
@@ -188,6 +190,8 @@ final class RingLog implements RaftLog {
 
     @Override
     public void close() {
+        closedBy = Thread.currentThread();
+        closes.incrementAndGet();
         closed = true;
         if (failsToClose) {
             throw new StorageException("the last force failed");

@@ -30,6 +30,7 @@ public final class Reads {
     /** What was known to be committed at the start, and the slots of stale reads that wait until it is applied. */
     private final long recoveredIndex;
     private final IntArrayQueue early = new IntArrayQueue();
+    private long count;
     private long confirmedRound;
     private long nowNs;
     private long appliedIndex;
@@ -83,6 +84,7 @@ public final class Reads {
      * @param maxAgeNs see {@link Reading}
      */
     void ask(int slot, long maxAgeNs) {
+        count++;
         callers.meters().readAsked(slot, maxAgeNs);
         if (core.belonging().isOut()) {
             atLeader.ask(slot); // which refuses: this state falls behind for good, or never was the group's
@@ -110,6 +112,11 @@ public final class Reads {
         return ((Members) configurations.newest()).level() >= Levels.MEMBERS;
     }
 
+    /** Returns a number that grows with each read that is asked for here, and each round that confirms some. */
+    public long count() {
+        return count;
+    }
+
     public ReadIndexRequests requests() {
         return requests;
     }
@@ -124,6 +131,7 @@ public final class Reads {
 
     /** A majority has answered this round of the leader that this node is: it led when that began. */
     public void confirm(long round) {
+        count++;
         confirmedRound = round;
         freshness.learn(core.readIndex(), round);
         atLeader.confirm(round);
