@@ -121,9 +121,9 @@ class MixedVersionsIT {
 
             upgrade();
             leads(1);
-            assertFormerRefuses(2, "record of schema 702 version 3, this program reads schema 702 up to version 2");
+            assertFormerRefuses(2);
             rebuild(2);
-            assertFormerRefuses(0, "is of version 2, this program reads version 1");
+            assertFormerRefuses(0);
             letFormerRebuild(0);
             leads(0);
         }
@@ -149,9 +149,9 @@ class MixedVersionsIT {
             cluster = started;
             serveTogether(2);
             upgrade();
-            assertLevelThreeIsRefused(2); // in the log
+            assertFormerRefuses(2); // with the level in the log
             rebuild(1);
-            assertLevelThreeIsRefused(1); // in a snapshot
+            assertFormerRefuses(1); // with the level in a snapshot
         }
     }
 
@@ -388,22 +388,11 @@ class MixedVersionsIT {
     }
 
     /** It would lose what it cannot read. It must say so, and leave the directory as whole as it was. */
-    private void assertFormerRefuses(int node, String reason) throws Exception {
+    private void assertFormerRefuses(int node) throws Exception {
         cluster.kill(node);
         final List<String> before = records(node);
-        assertFormerDoesNotStart(node, reason);
+        assertFormerDoesNotStart(node, "vote file of version 2, this program reads version 1");
         assertEquals(before, records(node));
-        assertServesAgain(node);
-    }
-
-    /** 98f7ee6 opens and closes the log before it reads the members, so only vote and entries stay as they were. */
-    private void assertLevelThreeIsRefused(int node) throws Exception {
-        cluster.kill(node);
-        final List<String> before = voteAndEntries(node);
-        final String said = refusalOfFormer(node);
-        assertTrue(said.contains("the members of this group are written in version 2, this program reads version 1: "
-            + "start the program that the other members run"), said);
-        assertEquals(before, voteAndEntries(node));
         assertServesAgain(node);
     }
 
@@ -429,12 +418,12 @@ class MixedVersionsIT {
         return cluster.lastMessage(node);
     }
 
-    /** Asked to rebuild, it takes what it cannot read for damaged. It is sent nothing, and the others serve on. */
+    /** It rebuilds a wiped directory, is sent nothing, and the others serve on. */
     private void letFormerRebuild(int node) throws Exception {
-        cluster.kill(node);
+        wipe(node);
         cluster.runs(node, former);
         cluster.start(node, Stream.concat(Stream.of("--rebuild"), Stream.of(PATIENT)).toArray(String[]::new));
-        cluster.awaitText(node, "\"standing\":\"rebuilding\"", PATIENCE);
+        cluster.awaitText(node, "\"standing\":\"vote_lost\"", PATIENCE);
         final int other = (node + 1) % 3;
         try (RespSocket client = new RespSocket(cluster.respPort(other))) {
             write(client, "beside-a-former-one");
@@ -450,11 +439,6 @@ class MixedVersionsIT {
         final List<String> lines = new ArrayList<>();
         LogDump.dump(cluster.nodeDir(node), lines::add);
         return lines;
-    }
-
-    private List<String> voteAndEntries(int node) {
-        return records(node).stream().filter(line -> !line.matches("segment .*|.* (segment header|close at index) .*"))
-            .map(line -> line.replaceFirst(" boot \\d+ durableRecords \\d+", "")).toList();
     }
 
     private String respAddresses() {
@@ -549,6 +533,13 @@ class MixedVersionsIT {
     /** Empties a node's directory where the others' logs do not reach back: whoever leads sends a snapshot. */
     private void rebuild(int node) throws Exception {
         compactAllLogs(node);
+        wipe(node);
+        start(node, Stream.concat(Stream.of("--rebuild"), Stream.of(PATIENT)).toArray(String[]::new));
+        assertTrue(cluster.awaitNumber(node, "snapshotsInstalled", 1, PATIENCE) >= 1);
+        assertHolds(node);
+    }
+
+    private void wipe(int node) throws Exception {
         cluster.kill(node);
         try (Stream<Path> files = Files.walk(cluster.nodeDir(node))) {
             for (final Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -556,9 +547,6 @@ class MixedVersionsIT {
             }
         }
         Files.createDirectories(cluster.nodeDir(node));
-        start(node, Stream.concat(Stream.of("--rebuild"), Stream.of(PATIENT)).toArray(String[]::new));
-        assertTrue(cluster.awaitNumber(node, "snapshotsInstalled", 1, PATIENCE) >= 1);
-        assertHolds(node);
     }
 
     private void restart(int node, String... options) throws Exception {
