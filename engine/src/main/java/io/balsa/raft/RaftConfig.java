@@ -34,7 +34,9 @@ import org.jspecify.annotations.NullMarked;
  *                          1,048,576, 65,536 by default; more are refused, which bounds memory and waiting
  * @param applyBudget       how long one duty cycle may spend applying entries (at least one is applied); 500
  *                          microseconds by default, since messages wait meanwhile. While commands are short it is
- *                          checked after up to 16 of them, and four times in a heartbeat interval at least
+ *                          checked after up to 16 of them, and four times in a heartbeat interval at least. Their
+ *                          callers are woken together, so a slow command among them can delay the answers before
+ *                          it, by less than a heartbeat interval
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
  *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
  *                          1,024 by default

@@ -354,6 +354,15 @@ class SubmitTest {
         assertApplied(1);
     }
 
+    @Test
+    void aShortHeaderThatComesBeforeItsLevelIsNotAppended() {
+        foundWith(Levels.SHORT_HEADERS, Levels.SHORT_HEADERS, Levels.SHORT_HEADERS - 1);
+        final RaftStatus before = group.agent(1).status();
+        deliver(runOf("0c000000" + "07" + "0900000000000000" + "0100" + "2a"));
+        assertEquals(before.framesDropped(), group.agent(1).status().framesDropped(), "the frame is sound");
+        assertEquals(before.lastIndex(), group.log(1).lastIndex());
+    }
+
     /** From node 2 to node 1, in the runs that {@link #foundWith} starts. */
     private static byte[] runOf(String entries) {
         final byte[] bytes = HexFormat.of().parseHex(entries);

@@ -209,7 +209,7 @@ public final class ForwardedEntries implements Rows.Table {
         for (; done < PER_CYCLE && !queue.isEmpty(); done++) {
             final Parcel parcel = queue.element();
             final EntryRun entries = parcel.entries;
-            if (mayAppend()) {
+            if (mayAppend() && isKnownToAll(entries)) {
                 final RaftLog.Room room = proposals.roomFor(entries.firstLength()); // writes the time, if due
                 if (room == RaftLog.Room.BUSY) {
                     break;
@@ -228,6 +228,12 @@ public final class ForwardedEntries implements Rows.Table {
             }
         }
         return done;
+    }
+
+    /** A member below the level would pass over a short header that the others apply. */
+    private boolean isKnownToAll(EntryRun entries) {
+        return ((Members) configurations.newest()).level() >= Levels.SHORT_HEADERS
+            || !SessionEntry.hasShortHeader(entries.bytes(), entries.firstOffset());
     }
 
     private void refuse(int member, SessionEntry refused) {

@@ -228,6 +228,11 @@ public final class SessionEntry {
     }
 
     /** Whether a member can have written these bytes. The other methods rely on it. */
+    /** Returns whether an entry has a header of {@link io.balsa.raft.spi.Levels#SHORT_HEADERS}. */
+    static boolean hasShortHeader(DirectBuffer buffer, int offset) {
+        return buffer.getByte(offset) >= SHORT_COMMAND;
+    }
+
     public boolean isWellFormed() {
         if (headerLength == MALFORMED) {
             return false;

@@ -216,6 +216,7 @@ public final class Submissions {
         submission.entry = entry;
         if (leadership.get().level() < Levels.SHORT_HEADERS) {
             SessionEntry.name(entry, submission.operation, origin, ticket, id);
+            submission.entryStart = 0;
         } else if (submission.usesOwnSession()) {
             submission.origin = ownSession;
             submission.entryStart = SessionEntry.nameAsOwn(entry, id);
