@@ -81,6 +81,7 @@ final class ClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        disk.check();
         final Path folder = dir.toAbsolutePath().normalize();
         final int made = ClusterLayout.nodesIn(folder);
         final ClusterLayout layout = new ClusterLayout(folder,

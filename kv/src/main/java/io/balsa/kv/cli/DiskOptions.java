@@ -42,7 +42,8 @@ final class DiskOptions {
     @Mixin
     private final LogWriterOption logWriter = new LogWriterOption();
 
-    DiskUse or(DiskUse defaults) {
+    /** Refuses values that a node would refuse. */
+    void check() {
         if (logSegment != null && (logSegment < 16 * MIB || logSegment > 1_024 * MIB
             || Long.bitCount(logSegment) != 1)) {
             throw new UsageException("--log-segment must be a power of two from 16MiB to 1GiB, such as 64MiB");
@@ -50,6 +51,10 @@ final class DiskOptions {
         if (forcePause != null && forcePause.compareTo(Duration.ofSeconds(1)) > 0) {
             throw new UsageException("--force-pause must be from 0ms to 1s, such as 5ms");
         }
+    }
+
+    DiskUse or(DiskUse defaults) {
+        check();
         return new DiskUse(snapshotEvery == null ? defaults.snapshotEvery() : snapshotEvery,
             keepLog == null ? defaults.keepLog() : keepLog,
             logSegment == null ? defaults.logSegment() : logSegment.intValue(),

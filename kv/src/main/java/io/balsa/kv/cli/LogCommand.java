@@ -28,7 +28,7 @@ final class LogCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "one of dump, verify and stats is missing");
     }
 
-    @Command(name = "dump", description = "Prints the vote and every record, one a line.")
+    @Command(name = "dump", description = "Prints the vote, every entry and every other record, one a line.")
     static final class Dump implements Callable<Integer> {
         @Parameters(paramLabel = "DIR", description = "a node's directory")
         private Path dir;

@@ -106,6 +106,8 @@ final class UsageTest {
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 20MiB | --log-segment must",
         "cluster --dir DIR --snapshot-every 5T                | '5T' is not a size; write it like",
         "cluster --dir DIR --keep-log 64m --disk-stall-timeout 1h --nodes 0 | --nodes",
+        "cluster --dir DIR --force-pause 2s                   | from 0ms to 1s",
+        "cluster --dir DIR --log-segment 20MiB                | --log-segment must",
         "cluster --dir DIR --log-writer direct                | mapped, calls",
         "cluster --dir DIR --keep-log 9999999GiB              | pebibyte",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 1KiB | 16MiB to 1GiB",
