@@ -8,14 +8,9 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapConfig;
@@ -24,6 +19,11 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A member tells its log the level, the size to expect, and who waits for a force. */
 @Timeout(60)
@@ -69,7 +69,7 @@ final class LogUseTest {
     private static void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             assertTrue(!Thread.currentThread().isInterrupted(), "waited in vain");
-            Thread.yield();
+            LockSupport.parkNanos(5_000);
         }
     }
 

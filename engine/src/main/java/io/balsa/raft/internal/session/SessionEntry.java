@@ -227,12 +227,12 @@ public final class SessionEntry {
         return ByteBuffer.allocate(length).order(LITTLE_ENDIAN).put(operation).putLong(origin).putLong(ticket);
     }
 
-    /** Whether a member can have written these bytes. The other methods rely on it. */
     /** Returns whether an entry has a header of {@link io.balsa.raft.spi.Levels#SHORT_HEADERS}. */
     static boolean hasShortHeader(DirectBuffer buffer, int offset) {
         return buffer.getByte(offset) >= SHORT_COMMAND;
     }
 
+    /** Whether a member can have written these bytes. The other methods rely on it. */
     public boolean isWellFormed() {
         if (headerLength == MALFORMED) {
             return false;
