@@ -23,6 +23,8 @@ final class Promised {
 
     /** Of how many bytes each command is, so that a few fill a segment. */
     static final int COMMAND = 30_000;
+    /** What follows the index in a command. With zeros, a reused file would look like a new one. */
+    static final byte FILLER = 0x41;
 
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
     private final NavigableMap<Long, Long> durable = new TreeMap<>();
@@ -91,6 +93,7 @@ final class Promised {
         for (int i = 0; i < count; i++) {
             await(() -> storage.log().roomFor(COMMAND + (parts - 1) * 100) == RaftLog.Room.YES, "there is room");
             final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND / parts]);
+            command.setMemory(0, command.capacity(), FILLER);
             final long last = storage.log().lastIndex() + parts;
             storage.log().beginBatch();
             for (long index = last - parts + 1; index <= last; index++) {

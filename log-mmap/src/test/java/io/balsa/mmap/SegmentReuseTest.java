@@ -87,11 +87,20 @@ class SegmentReuseTest {
         log.expectBytes(EXPECTED);
     }
 
-    /** Appends until so many more segments were begun. */
+    /** Appends until so many more segments were begun. The commands are not blank, so that stale bytes show. */
     private void fill(int segments) {
         final int goal = newestSegment() + segments;
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[LENGTH]);
+        command.setMemory(0, LENGTH, Promised.FILLER);
         while (newestSegment() < goal) {
-            Directories.appendBatchDurably(log, 1, 10, LENGTH);
+            Directories.await("room", () -> log.roomFor(11 * LENGTH) == RaftLog.Room.YES);
+            log.beginBatch();
+            for (int i = 0; i < 10; i++) {
+                command.putLong(0, log.lastIndex() + 1);
+                log.append(1, RaftLog.COMMAND, command, 0, LENGTH);
+            }
+            log.endBatch();
+            Directories.awaitPersisted(log, log.lastIndex());
         }
         awaitPreparer();
     }

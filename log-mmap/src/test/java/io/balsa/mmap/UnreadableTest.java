@@ -151,8 +151,10 @@ class UnreadableTest {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 2, 1, LENGTH);
             slow.stall();
+            Directories.append(log, 2, LENGTH);
+            slow.awaitHeld(); // so the file ends behind this entry when it is first read
             final int fillsMemory = Directories.SMALL.tailBytes() / (LENGTH + 100);
-            for (int i = 0; i < fillsMemory; i++) {
+            for (int i = 1; i < fillsMemory; i++) {
                 Directories.append(log, 2, LENGTH);
             }
             assertEquals(COUNT + 1, log.read(COUNT + 1, COUNT + 1, UnreadableTest::tellsItsIndex));

@@ -1,12 +1,14 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,9 +54,14 @@ class LoopForcesTest {
             }
         };
         log.isQuick = true;
-        while (!stalled.isDone()) {
+        commitUntil(stalled::isDone, "node " + id + " forces on its loop");
+    }
+
+    private void commitUntil(BooleanSupplier happened, String what) {
+        group.until(() -> {
             commit();
-        }
+            return happened.getAsBoolean();
+        }, what);
     }
 
     @Test
@@ -75,9 +82,8 @@ class LoopForcesTest {
 
         released.complete(true);
         assertTrue(stalled.join().join(NodeGroup.LONG), "the thread that lost the loop ends");
-        while (group.storage(follower).log.forcedByLoop.get() < 3) {
-            commit();
-        }
+        assertFalse(group.node(follower).ended().isDone(), "and the node goes on without it");
+        commitUntil(() -> group.storage(follower).log.forcedByLoop.get() >= 3, "the new loop forces too");
         group.allApplied(commands, 1, 2, 3);
         assertEquals(term, group.node(follower).status().term());
         group.endsWith(commands);
