@@ -410,6 +410,7 @@ public final class Outbox implements Rows.Table {
         if (packedTerm != 0 && term == packedTerm && prevLogIndex == packedFrom && lastIndex == packed) {
             return sendPacked(row, term); // as for the peer before: a leader never changes its entries
         }
+        packedTerm = 0;
         packed = prevLogIndex;
         if (lastIndex == prevLogIndex) {
             appendEntries.entriesCount(0);
