@@ -37,7 +37,7 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
          * ext4, XFS and tmpfs; elsewhere a mapped page may find no space, and the log takes {@link #CALLS}.
          */
         MAPPED,
-        /** One system call writes and forces a batch, in Chronicle Queue's framing. */
+        /** As a rule one system call writes and forces a batch, in Chronicle Queue's framing. */
         CALLS
     }
 
