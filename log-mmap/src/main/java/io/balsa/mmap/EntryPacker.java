@@ -16,6 +16,9 @@ final class EntryPacker {
     private final UnsafeBuffer record = new UnsafeBuffer(bytes);
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final EntriesEncoder entries = new EntriesEncoder();
+    private final RecordEntries source = new RecordEntries();
+    private int length;
+    private int count;
     private long lastEntry;
 
     EntryPacker(Tail tail) {
@@ -31,33 +34,39 @@ final class EntryPacker {
      */
     long pack(long from, long until) {
         final UnsafeBuffer first = tail.buffer(from);
-        if (!Records.isEntry(first, tail.record(from))) {
+        if (!RecordEntries.areIn(first, tail.record(from))) {
             return from;
         }
+        final long firstIndex = Records.entryIndex(first, tail.record(from));
         final long term = Records.entryTerm(first, tail.record(from));
-        final EntriesEncoder.EntryEncoder entry = entries.wrapAndApplyHeader(record, 0, header)
-            .firstIndex(Records.entryIndex(first, tail.record(from))).term(term)
-            .entryCount(EntriesEncoder.EntryEncoder.countMaxValue());
+        entries.wrapAndApplyHeader(record, 0, header).firstIndex(firstIndex).term(term).entryCount(0);
+        length = RecordEntries.RUN_OVERHEAD;
+        count = 0;
         long position = from;
-        while (position != until && (tail.recordLength(position) == 0 || add(entry, position, term))) {
+        while (position != until && (tail.recordLength(position) == 0 || add(position, term))) {
             position = tail.next(position);
         }
-        entry.resetCountToIndex();
-        header.bodyLength(entries.encodedLength()).version(Records.ENTRIES_VERSION);
+        RecordEntries.putCount(record, 0, count);
+        header.bodyLength(length - Records.HEADER).version(Records.ENTRIES_VERSION);
         return position;
     }
 
-    private boolean add(EntriesEncoder.EntryEncoder entry, long position, long term) {
+    /** Adds all entries of an item, or none. From its first command on, an item has the form of a packed record. */
+    private boolean add(long position, long term) {
         final UnsafeBuffer buffer = tail.buffer(position);
         final int item = tail.record(position);
-        if (!Records.isEntry(buffer, item) || Records.entryTerm(buffer, item) != term) {
+        if (!RecordEntries.areIn(buffer, item) || Records.entryTerm(buffer, item) != term) {
             return false;
         }
-        final int length = Records.commandLength(buffer, item);
-        if (entries.limit() + RecordEntries.ENTRY_OVERHEAD + length > MOST_BYTES) {
+        source.wrap(buffer, item);
+        final int rest = item + tail.recordLength(position) - source.offset();
+        if (length + RecordEntries.ENTRY_OVERHEAD + rest > MOST_BYTES) {
             return false;
         }
-        entry.next().kind(Records.entryKind(buffer, item)).putCommand(buffer, Records.commandOffset(item), length);
+        RecordEntries.putEntryHeader(record, length, source.kind(), source.length());
+        record.putBytes(length + RecordEntries.ENTRY_OVERHEAD, buffer, source.offset(), rest);
+        length += RecordEntries.ENTRY_OVERHEAD + rest;
+        count += (int) (source.lastIndex() - source.index()) + 1;
         lastEntry = position;
         return true;
     }
@@ -73,10 +82,10 @@ final class EntryPacker {
     }
 
     int length() {
-        return entries.limit();
+        return length;
     }
 
-    /** Returns the position in the tail of the last entry that was packed. */
+    /** Returns the position in the tail of the last item that was packed. */
     long lastEntry() {
         return lastEntry;
     }

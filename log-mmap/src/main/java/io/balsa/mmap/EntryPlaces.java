@@ -9,7 +9,7 @@ import org.agrona.BitUtil;
 final class EntryPlaces {
     private final Tail tail;
     private final IndexMap indexMap;
-    // Where the hot entries begin in the tail, by the low bits of their index.
+    // Where the items of the hot entries begin in the tail, by the low bits of their index.
     private long[] positions;
     private int positionMask;
     private long firstHot;
@@ -40,7 +40,7 @@ final class EntryPlaces {
         return firstHot;
     }
 
-    /** The position in the tail of a hot entry. */
+    /** The position in the tail of the item that holds a hot entry. */
     long position(long hotIndex) {
         return positions[(int) hotIndex & positionMask];
     }
@@ -49,13 +49,16 @@ final class EntryPlaces {
         positions[(int) index & positionMask] = position;
     }
 
-    /** The tail gives the entry at {@code position} free; its index is within the log's. */
-    void evict(long index, long position) {
-        if (index >= firstHot && position(index) == position) {
-            indexMap.add(index, tail.location(position));
-            firstHot = index + 1;
-        } else {
-            indexMap.breakRun();
+    /** The tail gives the item at {@code position} free; a truncation or a compaction may have taken its entries. */
+    void evict(long first, long last, long lastOfLog, long position) {
+        final long location = tail.location(position);
+        for (long index = first; index <= last; index++) {
+            if (index >= firstHot && index <= lastOfLog && position(index) == position) {
+                indexMap.add(index, location);
+                firstHot = index + 1;
+            } else {
+                indexMap.breakRun();
+            }
         }
     }
 

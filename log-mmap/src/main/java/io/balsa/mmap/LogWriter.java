@@ -128,6 +128,11 @@ final class LogWriter implements Runnable {
         return level;
     }
 
+    /** Returns whether entries are packed, as they then are for good. Any thread. */
+    boolean packs() {
+        return level.isReached() && !documentPerEntry;
+    }
+
     /** Returns how long the forces have taken. Any thread. */
     Durations forces() {
         return meter.read();
@@ -239,7 +244,7 @@ final class LogWriter implements Runnable {
 
     private void writeBatch(long appended) throws IOException {
         final long enough = written + BATCH_BYTES;
-        final boolean packs = level.isReached() && !documentPerEntry;
+        final boolean packs = packs();
         while (written != appended && written < enough) {
             final int length = tail.recordLength(written);
             final long packed = packs && length > 0 ? packer.pack(written, appended) : written;
@@ -259,7 +264,7 @@ final class LogWriter implements Runnable {
         final int length = packer.length();
         rollIfFull(length);
         lastEntry = packer.lastEntry();
-        nextIndex = Records.entryIndex(tail.buffer(lastEntry), tail.record(lastEntry)) + 1;
+        nextIndex = RecordEntries.lastIndex(tail.buffer(lastEntry), tail.record(lastEntry)) + 1;
         seal(packer.record(), packer.bytes(), 0, length);
         final long location = IndexMap.location(journal.segment(), batch.add(packer.bytes(), 0, length));
         for (; written != end; written = tail.next(written)) {

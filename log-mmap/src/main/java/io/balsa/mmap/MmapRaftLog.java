@@ -37,6 +37,7 @@ final class MmapRaftLog implements RaftLog {
     private static final int QUICK_BYTES = 16 << 10;
 
     private final Tail tail;
+    private final TailRun run;
     private final Progress progress;
     private final LogWriter writer;
     private final String name;
@@ -82,6 +83,7 @@ final class MmapRaftLog implements RaftLog {
     MmapRaftLog(MmapConfig config, Recovered recovered, Tail tail, Progress progress, LogWriter writer,
                 SegmentPreparer preparer, ColdReader coldReader, Durability durability, String name) {
         this.tail = tail;
+        this.run = new TailRun(tail);
         this.progress = progress;
         this.writer = writer;
         this.preparer = preparer;
@@ -195,17 +197,38 @@ final class MmapRaftLog implements RaftLog {
             throw new IllegalArgumentException("command of " + length + " bytes, at most " + maxCommandLength);
         }
         final long index = lastIndex + 1;
-        final long start = makeRoom(Records.ENTRY_OVERHEAD + length);
-        tail.putEntry(appended, start, index, term, kind, command, offset, length);
-        places.add(index, start);
+        final long runEnd = run.endWith(term, length);
+        if (runEnd != TailRun.NONE && runEnd - durable <= tail.capacity()) {
+            evictFor(runEnd);
+            appended = run.add(kind, command, offset, length);
+            places.add(index, run.start());
+        } else {
+            places.add(index, appendItem(index, term, kind, command, offset, length));
+        }
         lastIndex = index;
         terms.add(index, term);
-        publish(start);
+        if (!inBatch) {
+            handOver();
+        }
         if (kind == CONFIGURATION && countsInMemory) {
             unforcedConfigurations.add(index);
             forceSoon();
         }
         return index;
+    }
+
+    /** Puts an entry into a new item, and returns its position. */
+    private long appendItem(long index, long term, byte kind, DirectBuffer command, int offset, int length) {
+        final boolean beginsRun = inBatch && TailRun.takes(length) && writer.packs();
+        final long start = makeRoom(beginsRun ? TailRun.recordLength(length) : Records.ENTRY_OVERHEAD + length);
+        if (beginsRun) {
+            run.begin(appended, start, index, term);
+            appended = run.add(kind, command, offset, length);
+        } else {
+            tail.putEntry(appended, start, index, term, kind, command, offset, length);
+            appended = tail.next(start);
+        }
+        return start;
     }
 
     @Override
@@ -340,6 +363,7 @@ final class MmapRaftLog implements RaftLog {
             return;
         }
         inBatch = false;
+        run.close();
         published = appended;
         progress.appended(appended);
         beforeWait.run();
@@ -352,6 +376,7 @@ final class MmapRaftLog implements RaftLog {
     /** Gives the log thread what was appended, with one fence and one wake-up for all of it. */
     private void handOver() {
         if (published != appended) {
+            run.close();
             published = appended;
             progress.appended(appended);
             wakeWriter();
@@ -372,6 +397,7 @@ final class MmapRaftLog implements RaftLog {
 
     /** Frees space behind {@code appended} for a record and says where its item begins. */
     private long makeRoom(int recordLength) {
+        run.close();
         final long start = tail.start(appended, recordLength);
         final long end = start + Tail.itemLength(recordLength);
         if (end - durable > tail.capacity()) {
@@ -384,19 +410,24 @@ final class MmapRaftLog implements RaftLog {
                     + " bytes: roomFor was not asked, or its answer ignored");
             }
         }
-        while (end - head > tail.capacity()) {
-            evict();
-        }
+        evictFor(end);
         tail.dropRingsBefore(head);
         return start;
     }
 
+    private void evictFor(long end) {
+        while (end - head > tail.capacity()) {
+            evict();
+        }
+    }
+
     private void evict() {
         if (tail.recordLength(head) > 0) {
+            final UnsafeBuffer buffer = tail.buffer(head);
             final int record = tail.record(head);
-            final long index = Records.entryIndex(tail.buffer(head), record);
-            if (Records.isEntry(tail.buffer(head), record) && index <= lastIndex) {
-                places.evict(index, head);
+            if (RecordEntries.areIn(buffer, record)) {
+                places.evict(Records.entryIndex(buffer, record), RecordEntries.lastIndex(buffer, record), lastIndex,
+                    head);
             } else {
                 places.evictOther();
             }
@@ -422,15 +453,35 @@ final class MmapRaftLog implements RaftLog {
             }
             next = consumed + 1;
         }
-        while (next <= lastIndex) {
+        return readHot(next, lastIndex, consumer);
+    }
+
+    private long readHot(long first, long last, EntryConsumer consumer) {
+        long next = first;
+        while (next <= last) {
             final long position = places.position(next);
             final UnsafeBuffer buffer = tail.buffer(position);
             final int record = tail.record(position);
-            if (!consumer.onEntry(next, Records.entryTerm(buffer, record), Records.entryKind(buffer, record), buffer,
-                Records.commandOffset(record), Records.commandLength(buffer, record))) {
-                return next - 1;
+            final long term = Records.entryTerm(buffer, record);
+            if (Records.isEntry(buffer, record)) {
+                if (!consumer.onEntry(next, term, Records.entryKind(buffer, record), buffer,
+                    Records.commandOffset(record), Records.commandLength(buffer, record))) {
+                    return next - 1;
+                }
+                next++;
+                continue;
             }
-            next++;
+            // The places say where the run ends: it may still be open, or cut short by a truncation.
+            int entry = RecordEntries.skip(buffer, record, (int) (next - Records.entryIndex(buffer, record)));
+            do {
+                final int offset = entry + RecordEntries.ENTRY_OVERHEAD;
+                final int length = RecordEntries.lengthAt(buffer, entry);
+                if (!consumer.onEntry(next, term, RecordEntries.kindAt(buffer, entry), buffer, offset, length)) {
+                    return next - 1;
+                }
+                entry = offset + length;
+                next++;
+            } while (next <= last && places.position(next) == position);
         }
         return next - 1;
     }
@@ -504,7 +555,7 @@ final class MmapRaftLog implements RaftLog {
         if (entry != durableEntry) {
             durableEntry = entry;
             final int record = tail.record(entry);
-            persistedIndex = Records.entryIndex(tail.buffer(entry), record);
+            persistedIndex = RecordEntries.lastIndex(tail.buffer(entry), record);
             persistedTerm = Records.entryTerm(tail.buffer(entry), record);
             unreported = entry >= resetEnd;
         }

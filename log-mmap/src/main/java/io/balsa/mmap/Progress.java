@@ -54,7 +54,7 @@ final class Progress {
     }
 
     /**
-     * All items before {@code position} are durable; the last entry among them is the item at
+     * All items before {@code position} are durable; the last entry among them ends the item at
      * {@code lastEntry}, or {@link #NO_ENTRY}. Set by the log thread.
      */
     void durable(long position, long lastEntry) {

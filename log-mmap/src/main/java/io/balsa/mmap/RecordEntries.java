@@ -7,10 +7,12 @@ import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.GroupSizeEncodingDecoder;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 
 /** Walks the entries of one record, whether it holds a single entry or a run of them. A flyweight. */
 final class RecordEntries {
     private static final int GROUP = Records.HEADER + EntriesDecoder.BLOCK_LENGTH;
+    private static final int COUNT = GROUP + GroupSizeEncodingDecoder.numInGroupEncodingOffset();
     private static final int KIND_LENGTH = EntriesDecoder.EntryDecoder.sbeBlockLength();
 
     /** A record of a run without its entries. */
@@ -49,8 +51,42 @@ final class RecordEntries {
         return count > 0 && at == end && Records.entryIndex(buffer, record) <= Long.MAX_VALUE - count;
     }
 
+    /** Returns the index of the last entry of a record that holds some, in either form. */
+    static long lastIndex(DirectBuffer buffer, int record) {
+        return Records.entryIndex(buffer, record) + (Records.isEntry(buffer, record) ? 0 : count(buffer, record) - 1);
+    }
+
+    /** Returns where the entry of a run begins that has so many before it. */
+    static int skip(DirectBuffer buffer, int record, int entries) {
+        int entry = record + RUN_OVERHEAD;
+        for (int i = 0; i < entries; i++) {
+            entry += ENTRY_OVERHEAD + lengthAt(buffer, entry);
+        }
+        return entry;
+    }
+
+    /** Returns the kind of the entry of a run that begins at {@code entry}. */
+    static byte kindAt(DirectBuffer buffer, int entry) {
+        return buffer.getByte(entry);
+    }
+
+    /** Returns the length of the command of the entry of a run that begins at {@code entry}. */
+    static int lengthAt(DirectBuffer buffer, int entry) {
+        return unsignedShort(buffer, entry + KIND_LENGTH);
+    }
+
+    /** Writes what precedes the command of an entry in a run. */
+    static void putEntryHeader(MutableDirectBuffer buffer, int entry, byte kind, int length) {
+        buffer.putByte(entry, kind);
+        buffer.putShort(entry + KIND_LENGTH, (short) length, LITTLE_ENDIAN);
+    }
+
+    static void putCount(MutableDirectBuffer buffer, int record, int count) {
+        buffer.putShort(record + COUNT, (short) count, LITTLE_ENDIAN);
+    }
+
     private static int count(DirectBuffer buffer, int record) {
-        return unsignedShort(buffer, record + GROUP + GroupSizeEncodingDecoder.numInGroupEncodingOffset());
+        return unsignedShort(buffer, record + COUNT);
     }
 
     private static int unsignedShort(DirectBuffer buffer, int at) {
@@ -85,8 +121,8 @@ final class RecordEntries {
     }
 
     private void readAt(int entry) {
-        kind = buffer.getByte(entry);
-        length = unsignedShort(buffer, entry + KIND_LENGTH);
+        kind = kindAt(buffer, entry);
+        length = lengthAt(buffer, entry);
         offset = entry + ENTRY_OVERHEAD;
     }
 

@@ -3,6 +3,7 @@ package io.balsa.mmap;
 import java.nio.ByteBuffer;
 
 import io.balsa.mmap.record.CompactionEncoder;
+import io.balsa.mmap.record.EntriesEncoder;
 import io.balsa.mmap.record.EntryEncoder;
 import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.mmap.record.ResetEncoder;
@@ -23,6 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  +------------+--------------+-----------+----------------------------+
  *   loop         loop           log thread  loop; header sealed by the log thread
  * </pre>
+ *
+ * <p>An item holds one entry, a {@link TailRun run} of short ones, or another record.
  *
  * <p>A position counts bytes since the log was opened; its low bits are the offset in the ring. The loop thread alone
  * gives space free, and only behind what is durable, so what the log thread reads stays where it is. The ring
@@ -58,6 +61,7 @@ final class Tail {
     private volatile Ring newest;
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final EntryEncoder entry = new EntryEncoder();
+    private final EntriesEncoder entries = new EntriesEncoder();
     private final TruncateEncoder truncate = new TruncateEncoder();
     private final CompactionEncoder compaction = new CompactionEncoder();
     private final ResetEncoder reset = new ResetEncoder();
@@ -133,6 +137,18 @@ final class Tail {
         }
     }
 
+    /** Builds the item of a run that has no entry yet. */
+    void putRun(long position, long start, long firstIndex, long term) {
+        final int record = claim(position, start, RecordEntries.RUN_OVERHEAD);
+        entries.wrapAndApplyHeader(newest.buffer, record, header).firstIndex(firstIndex).term(term).entryCount(0);
+    }
+
+    /** Sets the lengths of an item that the log thread has not been given yet. */
+    static void resize(UnsafeBuffer buffer, int record, int itemLength, int recordLength) {
+        buffer.putInt(record - ITEM_HEADER, itemLength);
+        buffer.putInt(record - ITEM_HEADER + RECORD_LENGTH, recordLength);
+    }
+
     /** Builds the item of a truncation. */
     void putTruncate(long position, long start, long fromIndex) {
         final int record = claim(position, start, Records.HEADER + TruncateEncoder.BLOCK_LENGTH);
@@ -157,16 +173,11 @@ final class Tail {
 
     private int claim(long position, long start, int recordLength) {
         if (start != position) {
-            putItemHeader(newest.offset(position), (int) (start - position), 0);
+            resize(newest.buffer, record(position), (int) (start - position), 0);
         }
-        final int item = newest.offset(start);
-        putItemHeader(item, itemLength(recordLength), recordLength);
-        return item + ITEM_HEADER;
-    }
-
-    private void putItemHeader(int item, int itemLength, int recordLength) {
-        newest.buffer.putInt(item, itemLength);
-        newest.buffer.putInt(item + RECORD_LENGTH, recordLength);
+        final int record = record(start);
+        resize(newest.buffer, record, itemLength(recordLength), recordLength);
+        return record;
     }
 
     /** The position behind the item at {@code position}. */

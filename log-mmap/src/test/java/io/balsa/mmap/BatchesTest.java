@@ -122,7 +122,8 @@ class BatchesTest {
             Directories.append(log, 2, EntryPacker.MOST_BYTES);
             Directories.appendBatchDurably(log, 2, 500, LENGTH);
         }
-        assertEquals(List.of(1, 1, 1, 243, 243, 14), entriesOfRecords());
+        // A record takes whole runs of the tail, here four of 51 entries.
+        assertEquals(List.of(1, 1, 1, 204, 204, 92), entriesOfRecords());
     }
 
     @Test

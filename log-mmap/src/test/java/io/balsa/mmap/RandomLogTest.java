@@ -76,6 +76,14 @@ class RandomLogTest {
         storage.log().beginBatch();
         for (int left = random.nextInt(200); left > 0 && storage.log().roomFor(200) == RaftLog.Room.YES; left--) {
             append(random, random.nextInt(200));
+            switch (random.nextInt(150)) {
+                case 0 -> truncate(random);
+                case 1 -> term++;
+                case 2, 3 -> read(random);
+                default -> {
+                    // the run goes on
+                }
+            }
         }
         if (random.nextBoolean()) {
             storage.log().forceBatch(() -> {});
