@@ -380,6 +380,8 @@ public final class Inbox implements Transport.FrameHandler {
             dropped++;
             return;
         }
+        final long leaderTerm = appendEntries.term();
+        final int maxCommandLength = log.maxCommandLength();
         long termBefore = appendEntries.prevLogTerm();
         while (entries.hasNext()) {
             entries.next();
@@ -390,14 +392,15 @@ public final class Inbox implements Transport.FrameHandler {
                 return;
             }
             final long term = entries.entryTerm();
-            if (commandLength > log.maxCommandLength()
-                || !FieldRanges.isEntry(termBefore, term, appendEntries.term(), entries.kind(), commandLength)) {
+            final byte kind = entries.kind();
+            if (commandLength > maxCommandLength
+                || !FieldRanges.isEntry(termBefore, term, leaderTerm, kind, commandLength)) {
                 dropped++;
                 return;
             }
             termBefore = term;
-            received.add(term, entries.kind(), commandOffset, commandLength);
-            entries.skipCommand();
+            received.add(term, kind, commandOffset, commandLength);
+            appendEntries.limit(commandOffset + commandLength);
         }
         // Heartbeats pass. An empty message that follows deferred entries would be rejected ahead of them.
         if (deferred.onArrival(appendEntries.term(), nowNs)
