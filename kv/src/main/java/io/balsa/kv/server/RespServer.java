@@ -33,7 +33,6 @@ import io.balsa.kv.server.connection.OpenConnections;
 import io.balsa.kv.server.connection.ScanCursors;
 import io.balsa.kv.server.connection.Shared;
 import io.balsa.kv.server.connection.StoreMetrics;
-import io.balsa.kv.server.connection.WriteRounds;
 import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.net.ClientSocket;
 import io.balsa.kv.server.net.Origin;
@@ -88,17 +87,13 @@ public final class RespServer implements AutoCloseable {
         public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), 1_024, 64 << 20);
     }
 
-    /** Pairs a socket loop with the reads and the rounds of writes that its connections share. */
-    private record Loop(SocketLoop sockets, SharedReads reads, WriteRounds rounds) {
-        Loop(String name, SharedReads reads, WriteRounds rounds, Couriers couriers) {
+    /** Pairs a socket loop with the reads that its connections share. */
+    private record Loop(SocketLoop sockets, SharedReads reads) {
+        Loop(String name, SharedReads reads, Couriers couriers) {
             this(new SocketLoop(name, () -> {
-                if (rounds.isHolding()) {
-                    rounds.release(System.nanoTime());
-                }
                 reads.ask();
                 couriers.dispatch();
-                return rounds.isHolding();
-            }), reads, rounds);
+            }), reads);
         }
     }
 
@@ -140,8 +135,7 @@ public final class RespServer implements AutoCloseable {
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.loops =
             IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
-                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), new WriteRounds(), router.couriers()))
-                .toList();
+                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.couriers())).toList();
         this.acceptor = Thread.ofVirtual().name("resp-accept").unstarted(this::accept);
         this.idleLook = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);
         this.followersLook = Thread.ofVirtual().name("resp-followers").unstarted(this::lookAtFollowers);
@@ -314,7 +308,7 @@ public final class RespServer implements AutoCloseable {
         final ClientSocket socket =
             new ClientSocket(channel, loop.sockets, shared.pipelines(), shared.requestDeadlineNs());
         final ClientConnection connection =
-            new ClientConnection(socket, origin, loop.sockets, loop.reads, loop.rounds, shared, open::ended);
+            new ClientConnection(socket, origin, loop.sockets, loop.reads, shared, open::ended);
         open.add(connection, System.nanoTime());
         if (closed) { // close() may have gone through the open ones just before this one was among them
             socket.close();

@@ -50,7 +50,6 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private final Runnable proceed = this::proceed;
     private final Runnable onAnswer;
     private final Pipeline pipeline;
-    private final WriteRounds.Writer writes;
     private final BlockingRequests blocking;
     private final Conversation conversation;
     private final Permissions permissions;
@@ -68,8 +67,6 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private boolean endsAfterReply;
     /** The loop has this batch, and waits for answers. */
     private boolean pending;
-    /** This pending batch is a write that waits for its round, and has yet to be submitted. */
-    private boolean held;
     /** A virtual thread has this batch, and all of the connection. */
     private volatile boolean apart;
     private boolean answered;
@@ -77,14 +74,13 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private volatile boolean awaitsHandshake;
 
     /** Calls {@code onEnd} once, when the socket is closed. */
-    public ClientConnection(ClientSocket socket, Origin origin, SocketLoop loop, SharedReads reads, WriteRounds rounds,
-                            Shared shared, Consumer<Client> onEnd) {
+    public ClientConnection(ClientSocket socket, Origin origin, SocketLoop loop, SharedReads reads, Shared shared,
+                            Consumer<Client> onEnd) {
         this.socket = socket;
         this.loop = loop;
         this.shared = shared;
         this.onEnd = onEnd;
         this.onAnswer = () -> loop.execute(proceed);
-        this.writes = rounds.writer(() -> serve(true));
         this.writer = new RespWriter(socket);
         this.conversation = new Conversation(shared.connections().incrementAndGet());
         this.permissions = new Permissions(origin);
@@ -194,7 +190,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     @Override
     public boolean look(long nowNs) {
-        if (pending && !held && !ended && nowNs - activeNs > PATIENCE_NS) {
+        if (pending && !ended && nowNs - activeNs > PATIENCE_NS) {
             leave();
         }
         return pending;
@@ -209,22 +205,13 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    private void proceed() {
-        if (!held) {
-            serve(false);
-        }
-    }
-
     /** Serves one batch as far as nothing is to be waited for. */
-    private void serve(boolean isReleased) {
+    private void proceed() {
         if (apart || ended) {
             return; // woken once too often
         }
         try {
-            if (isReleased) {
-                held = false;
-                pipeline.begin(batch.slots);
-            } else if (!pending && !beginBatch()) {
+            if (!pending && !beginBatch()) {
                 return;
             }
             switch (pipeline.advance(batch.slots, batch::answer, onAnswer)) {
@@ -270,13 +257,6 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             return false;
         }
         socket.awaitsNode();
-        if (!batch.isSingleWrite() || !shared.replica().leadership().leads()) {
-            writes.stopsWriting();
-        } else if (writes.holds(activeNs)) {
-            held = true;
-            awaitAnswers();
-            return false;
-        }
         pipeline.begin(batch.slots);
         if (batch.takesTime()) {
             leave();
@@ -293,9 +273,6 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     }
 
     private void endBatch() {
-        if (writes.isWriting()) {
-            writes.answered(System.nanoTime());
-        }
         if (batch.becomesDirect()) {
             pipeline.direct();
         }
@@ -455,9 +432,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
         ended = true;
         pipeline.close();
-        if (loop.isCurrentThread()) { // elsewhere a write would wait, and the rounds have ended
+        if (loop.isCurrentThread()) { // elsewhere a write would wait
             socket.endTls();
-            writes.stopsWriting();
         }
         closeSocket();
         socket.dropReadAhead();

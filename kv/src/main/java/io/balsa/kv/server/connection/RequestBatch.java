@@ -108,12 +108,6 @@ final class RequestBatch {
         return last != null || broken != null || hasSlowSlot;
     }
 
-    /** Tells whether it is one write that goes straight into the log. */
-    boolean isSingleWrite() {
-        return slots.size() == 1 && !takesTime() && slots.getFirst().call instanceof Call.Update
-            && !slots.getFirst().runsAtLeader();
-    }
-
     /** Whether the client wants no more of this connection. */
     boolean endsConnection() {
         return quit;

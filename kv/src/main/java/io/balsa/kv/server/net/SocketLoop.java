@@ -7,7 +7,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.balsa.raft.spi.GuardedLogger;
@@ -43,21 +42,17 @@ public final class SocketLoop implements AutoCloseable {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     /** Set before the last look at the tasks, so that either side sees the other. */
     private final AtomicBoolean asleep = new AtomicBoolean();
-    private final BooleanSupplier afterTurn;
+    private final Runnable afterTurn;
     private final byte[] buffer = new byte[READ_BYTES];
     private final Consumer<SelectionKey> ready = this::ready;
     /** Whether a connection waits for answers, and when to look whether they are overdue. */
     private boolean answersDue;
     private long lookAtNs = System.nanoTime();
-    private boolean turnsSoon;
     private volatile boolean closed;
     private volatile boolean ended;
 
-    /**
-     * Runs {@code afterTurn} on its thread whenever it has served the sockets and tasks that were ready. While that
-     * returns true, the loop sleeps for a millisecond at most.
-     */
-    public SocketLoop(String name, BooleanSupplier afterTurn) {
+    /** Runs {@code afterTurn} on its thread whenever it has served the sockets and tasks that were ready. */
+    public SocketLoop(String name, Runnable afterTurn) {
         this.afterTurn = afterTurn;
         try {
             selector = Selector.open();
@@ -123,13 +118,13 @@ public final class SocketLoop implements AutoCloseable {
     private void turn() throws IOException {
         asleep.set(true);
         if (tasks.isEmpty()) {
-            selector.select(ready, turnsSoon ? 1 : answersDue ? LOOK_MS : 0); // 0: for ever
+            selector.select(ready, answersDue ? LOOK_MS : 0); // 0: for ever
         } else {
             selector.selectNow(ready);
         }
         asleep.set(false);
         runTasks();
-        turnsSoon = afterTurn.getAsBoolean();
+        afterTurn.run();
         if (answersDue) {
             look(System.nanoTime());
         }
