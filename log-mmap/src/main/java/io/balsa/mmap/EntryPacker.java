@@ -51,7 +51,7 @@ final class EntryPacker {
         return position;
     }
 
-    /** Adds all entries of an item, or none. From its first command on, an item has the form of a packed record. */
+    /** Adds all entries of an item, or none. Behind the first entry's kind and length, its bytes are copied as is. */
     private boolean add(long position, long term) {
         final UnsafeBuffer buffer = tail.buffer(position);
         final int item = tail.record(position);

@@ -549,10 +549,10 @@ final class MmapRaftLog implements RaftLog {
      * still in the tail when it is seen here for the first time.
      */
     private void refreshDurable() {
-        final long entry = progress.durableEntry();
         durable = progress.durable();
         front.durable(durable, tail);
-        if (entry != durableEntry) {
+        final long entry = progress.entryBefore(durable);
+        if (entry != Progress.NO_ENTRY && entry != durableEntry) {
             durableEntry = entry;
             final int record = tail.record(entry);
             persistedIndex = RecordEntries.lastIndex(tail.buffer(entry), record);

@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * pair of cache lines of its own.
  */
 final class Progress {
-    /** {@link #durableEntry()} as long as no entry is durable; positions begin at 0. */
+    /** In place of the position of an entry; positions begin at 0. */
     static final long NO_ENTRY = -1;
 
     private static final int APPENDED = 128;
@@ -58,8 +58,8 @@ final class Progress {
      * {@code lastEntry}, or {@link #NO_ENTRY}. Set by the log thread.
      */
     void durable(long position, long lastEntry) {
-        fields.putLongRelease(DURABLE, position);
         fields.putLongRelease(DURABLE_ENTRY, lastEntry);
+        fields.putLongRelease(DURABLE, position);
         listener.run();
     }
 
@@ -68,13 +68,17 @@ final class Progress {
         listener = wake;
     }
 
-    /** To be read after {@link #durableEntry()}, so that the entry lies before it. */
     long durable() {
         return fields.getLongAcquire(DURABLE);
     }
 
-    long durableEntry() {
-        return fields.getLongAcquire(DURABLE_ENTRY);
+    /**
+     * Returns the last entry before a position that {@link #durable()} has returned. If the log thread has named a
+     * later one since, it returns {@link #NO_ENTRY}, and the listener is about to run.
+     */
+    long entryBefore(long durable) {
+        final long entry = fields.getLongAcquire(DURABLE_ENTRY);
+        return entry < durable ? entry : NO_ENTRY;
     }
 
     /** How far the tail may grow so that the disk surely takes it: without and with the next segment prepared. */

@@ -65,7 +65,7 @@
  * <p>From {@link io.balsa.raft.spi.Levels#BATCHES} on, the log thread packs the entries of one term that it finds
  * waiting into records of up to 16 KiB; a longer entry keeps a record of its own. Such a record never waits to fill, is
  * never extended, and lies within one force and one segment. A truncation or a compaction may name any entry in it.
- * The loop thread gathers the short entries of a batch in {@link io.balsa.mmap.TailRun runs}, which are packed whole.
+ * The loop thread gathers short entries in items of up to 4 KiB ({@code TailRun}); a record takes such an item whole.
  * {@code block} is always 1. The vote file takes version 2 first, which shuts older programs out.
  *
  * <p>{@link io.balsa.mmap.snapshot.SnapshotFormat} draws a snapshot. Its bytes are the same on every member.

@@ -1,6 +1,6 @@
 package io.balsa.mmap;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.raft.spi.Threads;
 import org.junit.jupiter.api.Test;
@@ -11,21 +11,25 @@ import org.junit.jupiter.api.Timeout;
 class ProgressTest {
     private static final long LAST = 2_000_000;
 
-    /** Else the loop would report an entry as durable, and then deny it: a compaction up to it would end the node. */
+    /**
+     * After a later entry, a compaction up to it would end the node. After an earlier one, the loop would give the last
+     * one free before it has read its index.
+     */
     @Test
-    void anEntryThatIsSaidToBeDurableLiesBeforeTheEndOfWhatIs() {
+    void theEntryThatIsSaidToBeDurableIsTheLastBeforeTheEndOfWhatIs() {
         final Progress progress = new Progress();
         final Thread writer = Thread.ofPlatform().start(() -> {
             for (long position = 1; position <= LAST; position++) {
                 progress.durable(position, position - 1);
             }
         });
-        long entry = progress.durableEntry();
+        long entry = Progress.NO_ENTRY;
         while (entry < LAST - 1) {
             final long durable = progress.durable();
-            final long said = entry;
-            assertTrue(entry < durable, () -> "entry at " + said + ", durable up to " + durable);
-            entry = progress.durableEntry();
+            entry = progress.entryBefore(durable);
+            if (entry != Progress.NO_ENTRY) {
+                assertEquals(durable - 1, entry);
+            }
         }
         Threads.join(writer);
     }

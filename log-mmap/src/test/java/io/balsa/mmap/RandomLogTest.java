@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random appends, truncations, compactions, resets, reads, stops and crashes, beside a list that does the same. */
 class RandomLogTest {
-    private record Entry(long term, UnsafeBuffer command) {
+    private record Entry(long term, byte kind, UnsafeBuffer command) {
     }
 
     @TempDir
@@ -74,12 +74,13 @@ class RandomLogTest {
 
     private void appendBatch(Random random) {
         storage.log().beginBatch();
-        for (int left = random.nextInt(200); left > 0 && storage.log().roomFor(200) == RaftLog.Room.YES; left--) {
-            append(random, random.nextInt(200));
+        for (int left = random.nextInt(200); left > 0 && storage.log().roomFor(4200) == RaftLog.Room.YES; left--) {
+            append(random, random.nextInt(30) == 0 ? 2040 + random.nextInt(2100) : random.nextInt(200));
             switch (random.nextInt(150)) {
                 case 0 -> truncate(random);
                 case 1 -> term++;
                 case 2, 3 -> read(random);
+                case 4 -> compact(random);
                 default -> {
                     // the run goes on
                 }
@@ -107,8 +108,9 @@ class RandomLogTest {
         final byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         final UnsafeBuffer command = new UnsafeBuffer(bytes);
-        assertEquals(model.size() + 1, storage.log().append(term, RaftLog.COMMAND, command, 0, length));
-        model.add(new Entry(term, command));
+        final byte kind = random.nextBoolean() ? RaftLog.COMMAND : RaftLog.SESSION;
+        assertEquals(model.size() + 1, storage.log().append(term, kind, command, 0, length));
+        model.add(new Entry(term, kind, command));
         poll();
     }
 
@@ -201,6 +203,7 @@ class RandomLogTest {
             final Entry entry = model.get((int) index - 1);
             assertEquals(next[0]++, index);
             assertEquals(entry.term(), entryTerm);
+            assertEquals(entry.kind(), kind);
             assertEquals(entry.command(), new UnsafeBuffer(buffer, offset, length));
             return true;
         }));

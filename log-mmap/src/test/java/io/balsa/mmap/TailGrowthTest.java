@@ -52,6 +52,40 @@ class TailGrowthTest {
         }
     }
 
+    /** The caller asks for no room, so each step is forced; at last the log must refuse, and overwrite nothing. */
+    @Test
+    void oneBatchFillsAllRingsWhileTheDiskStalls() {
+        final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"));
+        final MmapConfig config = new MmapConfig(16 << 20, 4 << 20);
+        final StalledDisk disk = new StalledDisk();
+        final long count;
+        try (MmapStorage storage = MmapStorage.open(dir, config, disk)) {
+            final RaftLog log = storage.log();
+            append(log, 64);
+            Directories.awaitPersisted(log, 1);
+            disk.stall();
+            try {
+                log.beginBatch();
+                assertThrows(IllegalStateException.class, () -> {
+                    for (int i = 0; i < 100_000; i++) {
+                        appendUnasked(log, 100 + i % 7);
+                    }
+                });
+                count = log.lastIndex();
+                assertTrue(count > 30_000, count + " entries");
+                requireWhole(log, 1);
+                log.endBatch();
+            } finally {
+                disk.goOn();
+            }
+            Directories.awaitPersisted(log, count);
+        }
+        try (MmapStorage storage = MmapStorage.open(dir, config)) {
+            assertEquals(count, storage.log().lastIndex());
+            requireWhole(storage.log(), 1);
+        }
+    }
+
     @Test
     void theLoopGoesOnWhileAnAllocationIsBeingRefused() {
         final long[] nowNs = {0};
@@ -112,12 +146,16 @@ class TailGrowthTest {
     }
 
     private static void append(RaftLog log, int length) {
-        final UnsafeBuffer command = new UnsafeBuffer(new byte[length]);
-        command.putLong(0, log.lastIndex() + 1);
-        command.putLong(length - Long.BYTES, length);
         while (log.roomFor(length) != RaftLog.Room.YES) {
             Directories.pause();
         }
+        appendUnasked(log, length);
+    }
+
+    private static void appendUnasked(RaftLog log, int length) {
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[length]);
+        command.putLong(0, log.lastIndex() + 1);
+        command.putLong(length - Long.BYTES, length);
         log.append(1, RaftLog.COMMAND, command, 0, length);
     }
 
