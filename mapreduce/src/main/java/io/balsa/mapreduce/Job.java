@@ -333,7 +333,7 @@ public final class Job {
         if (!spec.encoding().isEmpty() && !spec.encoding().equals(JobSpec.NO_ENCODING)) {
             requireEncoding(spec.encoding());
         }
-        return spec;
+        return spec.mapperCommand().isPresent() || spec.reducerCommand().isPresent() ? spec.withHadoopRules("") : spec;
     }
 
     private void refuseKeySettings() {

@@ -57,6 +57,8 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     public static final String MARKS_IN_WORDS = "mr.marksInWords";
     private static final String FOLDER = "mr.folder";
     private static final String FITS_MEMORY = "mr.fitsMemory";
+    /** Marks {@link #followsHadoop}; its value is {@link #needOfHadoopRules}. */
+    private static final String HADOOP_RULES = "mr.hadoopRules";
     /** Begins the option of each side file; the file's name in the working folder follows. */
     static final String FILE = "mr.file.";
     /** Begins the option of each command. The name of the class that a command replaces is empty. */
@@ -174,8 +176,29 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
             lab, sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, changed);
     }
 
+    /**
+     * Returns whether the job's commands and packed files follow the rules of {@link Levels#HADOOP_RULES}. A job that
+     * an earlier version has described keeps the former rules.
+     */
+    public boolean followsHadoop() {
+        return options.containsKey(HADOOP_RULES);
+    }
+
+    /** Returns a clause that says why the former rules cannot run this job, such as "has key fields"; else empty. */
+    public String needOfHadoopRules() {
+        return options.getOrDefault(HADOOP_RULES, "");
+    }
+
+    /** Returns this job with {@link #followsHadoop}. An earlier {@link #needOfHadoopRules} stays. */
+    public JobSpec withHadoopRules(String need) {
+        return needOfHadoopRules().isEmpty() ? withOption(HADOOP_RULES, need) : this;
+    }
+
     /** Returns the first of the {@link Levels} at which a service can run this job. */
     public int firstLevel() {
+        if (!needOfHadoopRules().isEmpty()) {
+            return Levels.HADOOP_RULES;
+        }
         final boolean plain = reduces > 0 && files().isEmpty() && below(COMMAND, options).isEmpty();
         return plain ? Levels.FIRST : Levels.PACKED_JOBS;
     }

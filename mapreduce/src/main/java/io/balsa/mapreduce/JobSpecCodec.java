@@ -22,6 +22,8 @@ final class JobSpecCodec {
     private static final int PLAIN = 1;
     /** Has the same layout. It marks commands, side files and map-only jobs, which a reader of 1 would misread. */
     private static final int STREAMING = 2;
+    /** Has the same layout. It marks {@link JobSpec#followsHadoop}, which a reader of 2 would pass over. */
+    private static final int HADOOP_RULES = 3;
 
     private JobSpecCodec() {
     }
@@ -29,7 +31,7 @@ final class JobSpecCodec {
     static byte[] encode(JobSpec spec) {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(spec.firstLevel() == Levels.FIRST ? PLAIN : STREAMING);
+            out.writeByte(spec.followsHadoop() ? HADOOP_RULES : spec.firstLevel() == Levels.FIRST ? PLAIN : STREAMING);
             out.writeUTF(spec.name());
             out.writeUTF(spec.classes().mapper());
             out.writeUTF(spec.classes().reducer());
@@ -66,9 +68,9 @@ final class JobSpecCodec {
     static JobSpec decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             final int version = in.readByte();
-            if (version != PLAIN && version != STREAMING) {
+            if (version < PLAIN || version > HADOOP_RULES) {
                 throw new InvalidJobException("a job is written in version " + version + ", this program reads up to "
-                    + STREAMING + "; use the same program everywhere");
+                    + HADOOP_RULES + "; use the same program everywhere");
             }
             final String name = readText(in);
             final JobClasses classes = new JobClasses(readText(in), readText(in), present(readText(in)),
