@@ -194,6 +194,14 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return needOfHadoopRules().isEmpty() ? withOption(HADOOP_RULES, need) : this;
     }
 
+    /** Returns this job under the former rules, which suit it only without a {@link #needOfHadoopRules}. */
+    public JobSpec withoutHadoopRules() {
+        final TreeMap<String, String> fewer = new TreeMap<>(options);
+        fewer.remove(HADOOP_RULES);
+        return new JobSpec(name, classes, jars, format, inputs, reduces, outDir, workDir, taskMemory, splitBytes, lab,
+            sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, fewer);
+    }
+
     /** Returns the first of the {@link Levels} at which a service can run this job. */
     public int firstLevel() {
         if (!needOfHadoopRules().isEmpty()) {
