@@ -123,7 +123,7 @@ final class LocalFiles implements InputFiles {
             return Path.of(name);
         } catch (final InvalidPathException e) {
             throw new IOException("it cannot be a name in this process: " + e.getReason()
-                + "; rename the file, or set LC_ALL to its encoding, such as C.UTF-8", e);
+                + "; give the file a name in UTF-8, and run Java with LC_ALL=C.UTF-8, as mr does", e);
         }
     }
 }

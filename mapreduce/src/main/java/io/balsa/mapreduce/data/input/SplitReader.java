@@ -169,7 +169,7 @@ public final class SplitReader {
     }
 
     private void check(int start, int end) {
-        if (checks) {
+        if (checks && spec.mapperCommand().isEmpty()) { // a command gets these bytes unchanged
             final int malformed = Utf8.firstMalformed(buffer, start, end);
             if (malformed >= 0) {
                 warnOfEncoding(position + malformed, StandardCharsets.UTF_8);

@@ -45,7 +45,8 @@ public final class Splits {
                         "input " + found.name() + " cannot be read; give a file that can");
                     case MISNAMED -> throw new InvalidJobException("the name of input " + found.name()
                         + " is not text in " + System.getProperty("sun.jnu.encoding")
-                        + ", the encoding of this process; rename the file, or set LC_ALL to its encoding");
+                        + ", the encoding of this process; give the file a name in UTF-8, and run Java with"
+                        + " LC_ALL=C.UTF-8, as mr does");
                 }
             }
         }
