@@ -17,10 +17,15 @@ EX_UNAVAILABLE=69
 # The JVM decodes its arguments by the locale; in this one, UTF-8 survives whatever the caller's locale is.
 system=$(uname -s 2>/dev/null || :)
 case $system in
-  Darwin) LC_ALL=en_US.UTF-8 ;; # older versions of macOS lack the other
-  *) LC_ALL=C.UTF-8 ;;
+  Darwin) utf8=en_US.UTF-8 ;; # older versions of macOS lack the other
+  *) utf8=C.UTF-8 ;;
 esac
-export LC_ALL
+# The commands of a MapReduce job get the caller's value back. A launcher that starts itself again keeps the first one.
+if [ -z "${BALSA_CALLER_LC_ALL+set}" ] || [ "${LC_ALL:-}" != "$utf8" ]; then
+  BALSA_CALLER_LC_ALL=${LC_ALL:-}
+fi
+LC_ALL=$utf8
+export LC_ALL BALSA_CALLER_LC_ALL
 
 # A file that is opened later must not take the place of a stream that the caller has closed: what is meant for the
 # stream would be written into it. Opened for reading, the stream refuses it.

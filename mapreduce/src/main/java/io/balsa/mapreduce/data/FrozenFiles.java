@@ -10,6 +10,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.Copies;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.mapreduce.task.JobFiles;
 
 /** Copies a job's jars and side files into its folder at submission, so that all tasks see the same content. */
@@ -32,6 +33,9 @@ public final class FrozenFiles {
             final Map<String, String> files = new TreeMap<>();
             for (final Map.Entry<String, String> file : spec.files().entrySet()) {
                 files.put(file.getKey(), copies.sideFile(file.getKey(), file.getValue()));
+                if (SideFiles.needSeals(spec)) {
+                    SideFiles.seal(Path.of(files.get(file.getKey())));
+                }
             }
             HeldJars.share(spec.jars(), jars);
             return spec.withCopies(jars, files);

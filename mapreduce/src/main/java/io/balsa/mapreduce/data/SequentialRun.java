@@ -79,8 +79,9 @@ public final class SequentialRun {
             for (final Split split : plan.splits()) {
                 if (split.from() == 0) {
                     final long length = split.stamp().orElseThrow().length();
-                    try (Commands commands = Commands.ofMap(spec, jobId, 0, TaskControl.ALONE)) {
-                        map(commands.addTo(code), partitioner, new Split(split.file(), 0, length, split.stamp()));
+                    final Split whole = new Split(split.file(), 0, length, split.stamp());
+                    try (Commands commands = Commands.ofMap(spec, jobId, 0, 0, List.of(whole), TaskControl.ALONE)) {
+                        map(commands.addTo(code), partitioner, whole);
                     }
                 }
             }
@@ -203,7 +204,7 @@ public final class SequentialRun {
         for (int reduce = 0; reduce < spec.reduces(); reduce++) {
             final ReduceTask task = new ReduceTask(jobId, reduce, 0, List.of(), spec);
             try (ReduceOutputs files = new ReduceOutputs(task, scope);
-                 Commands commands = Commands.ofReduce(spec, jobId, reduce, TaskControl.ALONE)) {
+                 Commands commands = Commands.ofReduce(spec, jobId, reduce, 0, TaskControl.ALONE)) {
                 final ByteReducer reducer = Reducing.reducer(commands.addTo(code));
                 reducer.open(scope);
                 for (final Map.Entry<byte[], List<byte[]>> group : groups.get(reduce).entrySet()) {

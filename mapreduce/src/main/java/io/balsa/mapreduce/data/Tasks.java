@@ -39,16 +39,25 @@ public final class Tasks implements TaskRunner {
 
     @Override
     public MapResult runMap(MapTask task, TaskControl control) throws TaskException {
-        try (Commands commands = Commands.ofMap(task.spec(), task.jobId(), task.map(), control)) {
-            return run(task.jobId(), task.spec(), code -> new MapRun(task, files, control).run(commands.addTo(code)));
+        try (Commands commands =
+            Commands.ofMap(task.spec(), task.jobId(), task.map(), task.attempt(), task.input().splits(), control)) {
+            return run(task.jobId(), task.spec(), with(commands, code -> new MapRun(task, files, control).run(code)));
         }
     }
 
     @Override
     public ReduceResult runReduce(ReduceTask task, TaskControl control) throws TaskException {
-        try (Commands commands = Commands.ofReduce(task.spec(), task.jobId(), task.reduce(), control)) {
-            return run(task.jobId(), task.spec(), code -> new ReduceRun(task, control).run(commands.addTo(code)));
+        try (Commands commands = Commands.ofReduce(task.spec(), task.jobId(), task.reduce(), task.attempt(), control)) {
+            return run(task.jobId(), task.spec(), with(commands, code -> new ReduceRun(task, control).run(code)));
         }
+    }
+
+    private static <R> Work<R> with(Commands commands, Work<R> work) {
+        return code -> {
+            final R result = work.run(commands.addTo(code));
+            commands.requireUnchangedSideFiles();
+            return result;
+        };
     }
 
     private static <R> R run(long job, JobSpec spec, Work<R> work) throws TaskException {

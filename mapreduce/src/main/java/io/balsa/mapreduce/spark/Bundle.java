@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.Copies;
+import io.balsa.mapreduce.streaming.SideFiles;
 import org.agrona.IoUtil;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -116,14 +118,15 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
         if (name.isEmpty()) {
             return spec;
         }
-        final Path folder = unpack(Path.of(SparkFiles.get(name)).toAbsolutePath().normalize());
+        final Path folder = unpack(Path.of(SparkFiles.get(name)).toAbsolutePath().normalize(),
+            SideFiles.needSeals(spec) ? files.values() : List.of());
         final Map<String, String> copies = new TreeMap<>();
         files.forEach((as, file) -> copies.put(as, folder.resolve(file).toString()));
         return spec.withCopies(jars.stream().map(jar -> folder.resolve(jar).toString()).toList(), copies);
     }
 
-    private static synchronized Path unpack(Path archive) throws IOException {
-        final Path folder = Path.of(archive + ".files");
+    private static synchronized Path unpack(Path archive, Collection<String> toSeal) throws IOException {
+        final Path folder = Path.of(archive + (toSeal.isEmpty() ? ".files" : ".sealed"));
         if (Files.isDirectory(folder)) {
             return folder;
         }
@@ -137,6 +140,9 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
                     Files.copy(zip, file);
                     final boolean unused = file.toFile().setExecutable(true); // as Copies does
                 }
+            }
+            for (final String file : toSeal) {
+                SideFiles.seal(unfinished.resolve(file));
             }
             return Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
         } finally {

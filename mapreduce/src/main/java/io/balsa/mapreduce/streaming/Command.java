@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -24,10 +25,15 @@ import io.balsa.mapreduce.task.TaskFailed;
 /**
  * Feeds a running command and takes its output, in bounded memory. For the task's thread, which gets an {@link Ending}
  * if the command fails or times out, or the task is cancelled. Input that the command does not read is dropped.
+ * Children that outlive the command are waited for while they hold its stdout and work.
  */
 final class Command {
     private static final int CHUNK = 1 << 16;
     private static final long LOOK_MS = 100;
+    /** How long the children of a command that has exited may hold its stdout and do nothing. */
+    private static final long IDLE_MS = 5_000;
+    /** How long they may hold only its stderr, which may pass through a filter of theirs. */
+    private static final long LAST_ERRORS_MS = 1_000;
     /** Shells and the JDK report death by a signal as this plus the signal's number. */
     private static final int SIGNALLED = 128;
     private static final int LAST_SIGNAL = 64;
@@ -63,11 +69,14 @@ final class Command {
 
     private final String name;
     private final Process process;
+    private final Pipes pipes;
     private final TaskContext context;
     private final TaskControl control;
-    private final long timeoutMs;
+    private final CommandRules rules;
     private final Output output;
-    private final ErrorLines errors = new ErrorLines();
+    private final ErrorLines errors;
+    private final CountDownLatch outputEnd = new CountDownLatch(1);
+    private final CountDownLatch errorsEnd = new CountDownLatch(1);
     private final BlockingQueue<Event> events = new ArrayBlockingQueue<>(4);
     /** Holds at most one chunk, and the empty one that ends the input. */
     private final BlockingQueue<byte[]> input = new LinkedBlockingQueue<>();
@@ -77,17 +86,23 @@ final class Command {
     private boolean writing;
     private int endsToCome = 3;
     private long silentSinceNs;
+    /** Whether the leftovers have been looked at since the last event, and when. */
+    private boolean watching;
+    private long lookedNs;
+    private volatile boolean leftoversKilled;
 
     /** @param name of task and command, for messages */
     Command(String name, ProcessBuilder command, Warden warden, TaskContext context, TaskControl control,
-            long timeoutMs, Output output)
+            CommandRules rules, Output output)
         throws IOException {
         this.name = name;
-        this.timeoutMs = timeoutMs;
+        this.rules = rules;
         this.context = context;
         this.control = control;
         this.output = output;
-        process = warden.start(command);
+        errors = new ErrorLines(rules);
+        pipes = warden.start(command, rules.hadoop());
+        process = pipes.process();
         pumps = List.of(start(this::writeInput), start(this::readOutput), start(this::readErrors),
             start(() -> awaitExit(warden)));
     }
@@ -104,7 +119,7 @@ final class Command {
     }
 
     private void writeInput() throws InterruptedException {
-        final OutputStream stdin = process.getOutputStream();
+        final OutputStream stdin = pipes.stdin();
         try {
             for (byte[] chunk = input.take(); chunk.length > 0; chunk = input.take()) {
                 try {
@@ -116,35 +131,50 @@ final class Command {
                 events.put(new Written());
             }
         } finally {
-            try {
-                stdin.close();
-            } catch (final IOException e) {
-                // likewise
-            }
+            Pipes.close(stdin);
         }
     }
 
     private void readOutput() throws IOException, InterruptedException {
-        try (InputStream stdout = process.getInputStream()) {
+        try (InputStream stdout = pipes.stdout()) {
             final byte[] chunk = new byte[CHUNK];
             for (int count = stdout.read(chunk); count >= 0; count = stdout.read(chunk)) {
                 events.put(new Read(Arrays.copyOf(chunk, count)));
             }
         }
+        outputEnd.countDown();
         events.put(new Ended());
     }
 
     private void readErrors() throws IOException, InterruptedException {
-        try (InputStream stderr = process.getErrorStream()) {
+        try (InputStream stderr = pipes.stderr()) {
             errors.read(stderr);
         }
+        errorsEnd.countDown();
         events.put(new Ended());
     }
 
     private void awaitExit(Warden warden) throws InterruptedException {
         process.waitFor();
-        warden.exited(process);
+        if (pipes.leftovers().isPresent()) {
+            warden.spare(process);
+            endLeftovers(pipes.leftovers().get());
+            warden.forget(process);
+        } else {
+            warden.exited(process);
+        }
         events.put(new Ended());
+    }
+
+    /** The task's thread limits the wait for stdout: only it knows whether a writer is held up by the task. */
+    private void endLeftovers(Leftovers leftovers) throws InterruptedException {
+        if (rules.accepts(process.exitValue())) {
+            outputEnd.await();
+        }
+        final boolean errorsEnded = errorsEnd.await(LAST_ERRORS_MS, TimeUnit.MILLISECONDS);
+        leftovers.kill(!errorsEnded || outputEnd.getCount() > 0);
+        leftoversKilled = true;
+        Pipes.close(pipes.stdin());
     }
 
     void write(int oneByte) {
@@ -188,9 +218,10 @@ final class Command {
         errors.counters().forEach(context::count);
     }
 
-    /** Releases the threads. The warden ends the process. */
+    /** Releases the threads and the pipes. The warden ends the process. */
     void release() {
         pumps.forEach(pump -> pump.cancel(true));
+        pipes.release();
     }
 
     private void handleEvent() {
@@ -214,6 +245,7 @@ final class Command {
      */
     private Event awaitEvent() {
         silentSinceNs = System.nanoTime();
+        watching = false;
         try {
             return control.blocking(() -> {
                 Event event = null;
@@ -221,10 +253,10 @@ final class Command {
                     if (control.cancelled()) {
                         throw new InterruptedException(); // Spark may cancel a task without interrupting it
                     }
-                    if (errors.hasReported()) {
+                    if (errors.hasReported() && !isLeftToChildren()) { // a forgotten heartbeat would never end
                         silentSinceNs = System.nanoTime();
                         control.progress();
-                    } else if (isOverdue()) {
+                    } else if (isOverdue() || areLeftoversIdle()) {
                         throw new TimeoutException();
                     }
                     event = events.poll(LOOK_MS, TimeUnit.MILLISECONDS);
@@ -243,30 +275,66 @@ final class Command {
     }
 
     private boolean isOverdue() {
-        return System.nanoTime() - silentSinceNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        return System.nanoTime() - silentSinceNs >= TimeUnit.MILLISECONDS.toNanos(rules.timeoutMs());
+    }
+
+    private boolean isLeftToChildren() {
+        return pipes.leftovers().isPresent() && !process.isAlive();
+    }
+
+    /** A child such as sort is silent for long, so its processor time counts too, up to the task timeout. */
+    private boolean areLeftoversIdle() {
+        final long nowNs = System.nanoTime();
+        final long pauseNs = watching ? nowNs - lookedNs : nowNs - silentSinceNs;
+        final long dueMs = watching ? Math.min(IDLE_MS, rules.timeoutMs() / 2) : LOOK_MS;
+        if (pauseNs < TimeUnit.MILLISECONDS.toNanos(dueMs) || !isLeftToChildren() || !isHeld()) {
+            return false;
+        }
+        final boolean idle = !pipes.leftovers().orElseThrow().haveWorked() && watching;
+        watching = true;
+        lookedNs = nowNs;
+        return idle && events.isEmpty() && isHeld();
+    }
+
+    /** Stderr stays open after the kill only under a process of another account. */
+    private boolean isHeld() {
+        return outputEnd.getCount() > 0 || (leftoversKilled && errors.isWaiting());
     }
 
     private Ending timedOut() {
+        if (isLeftToChildren() && isHeld()) {
+            final Leftovers leftovers = pipes.leftovers().orElseThrow();
+            final String holders = leftovers.holders();
+            leftovers.kill(true);
+            requireAcceptedStatus();
+            return failed("has exited, but " + holders + " still held its output and had to be killed; let the command"
+                + " wait for its children, or redirect their output", errors.details(), null);
+        }
+        final long timeoutMs = rules.timeoutMs();
         return failed("has read and written nothing for "
-            + (timeoutMs % 1000 == 0 ? timeoutMs / 1000 + " s" : timeoutMs + " ms")
-            + "; let the command write reporter:status: lines to stderr, or give the job a longer task timeout",
+            + (timeoutMs % 1000 == 0 ? timeoutMs / 1000 + " s" : timeoutMs + " ms") + "; let the command write "
+            + rules.reporterPrefix() + "status: lines to stderr, or give the job a longer task timeout",
             errors.details(), new TimeoutException());
     }
 
-    private void requireSuccess() {
+    private void requireAcceptedStatus() {
         final int status = process.exitValue();
-        if (status != 0) {
+        if (!rules.accepts(status)) {
             final boolean signal = status > SIGNALLED && status <= SIGNALLED + LAST_SIGNAL;
             throw failed("ended with status " + status + (signal ? " (signal " + (status - SIGNALLED) + ")" : "")
-                + errors.lastLine(), errors.details(), null);
+                + rules.explain(status).orElseGet(errors::lastLine), errors.details(), null);
         }
+    }
+
+    private void requireSuccess() {
+        requireAcceptedStatus();
         if (errors.counters().size() > ErrorLines.MOST_COUNTERS) {
             throw failed("reports more than " + ErrorLines.MOST_COUNTERS + " counters; emit such figures as pairs",
                 "", null);
         }
     }
 
-    private Ending failed(String what, String details, Throwable cause) {
+    Ending failed(String what, String details, Throwable cause) {
         return new Ending(new TaskFailed(name + " " + what, details, cause));
     }
 }

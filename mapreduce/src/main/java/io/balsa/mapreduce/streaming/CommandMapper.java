@@ -36,6 +36,7 @@ final class CommandMapper implements ByteMapper {
     public void map(InputRecord record, ByteOutput pairs) throws IOException {
         output = pairs;
         if (!record.file().equals(file)) {
+            commands.beginSplit(record);
             begin(record.file());
         }
         final int end = record.offset() + record.length();

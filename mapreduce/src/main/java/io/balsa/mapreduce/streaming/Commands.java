@@ -1,20 +1,25 @@
 package io.balsa.mapreduce.streaming;
 
-import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-import io.balsa.aeron.ClusterKey;
+import io.balsa.mapreduce.InputRecord;
 import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
+import io.balsa.mapreduce.task.TaskFailed;
 
 /** Runs the commands of one attempt of a task. Closing it ends their processes. For the task's thread. */
 public final class Commands implements AutoCloseable {
@@ -27,24 +32,30 @@ public final class Commands implements AutoCloseable {
     private final boolean map;
     private final int task;
     private final TaskControl control;
+    private final TaskVariables variables;
     private final List<Command> running = new ArrayList<>();
-    /** Null until a command starts. */
+    // Null until a command starts.
+    private TaskFolders folders;
     private Warden warden;
+    private SideFiles sideFiles;
 
-    private Commands(JobSpec spec, long jobId, boolean map, int task, TaskControl control) {
+    private Commands(JobSpec spec, long jobId, boolean map, int task, int attempt, List<Split> splits,
+                     TaskControl control) {
         this.spec = spec;
         this.jobId = jobId;
         this.map = map;
         this.task = task;
         this.control = control;
+        variables = new TaskVariables(spec, jobId, map, task, attempt, splits);
     }
 
-    public static Commands ofMap(JobSpec spec, long jobId, int map, TaskControl control) {
-        return new Commands(spec, jobId, true, map, control);
+    public static Commands ofMap(JobSpec spec, long jobId, int map, int attempt, List<Split> splits,
+                                 TaskControl control) {
+        return new Commands(spec, jobId, true, map, attempt, splits, control);
     }
 
-    public static Commands ofReduce(JobSpec spec, long jobId, int reduce, TaskControl control) {
-        return new Commands(spec, jobId, false, reduce, control);
+    public static Commands ofReduce(JobSpec spec, long jobId, int reduce, int attempt, TaskControl control) {
+        return new Commands(spec, jobId, false, reduce, attempt, List.of(), control);
     }
 
     /** Returns the job's code with its commands, if it has any, as mapper and reducer. */
@@ -55,26 +66,39 @@ public final class Commands implements AutoCloseable {
 
     /** Names the task and a command for messages. */
     String name(String role, String command) {
-        return (map ? "map " : "reduce ") + task + " of job " + spec.name() + ": " + role + " '"
-            + ErrorLines.shortened(command) + "'";
+        return name() + ": " + role + " '" + ErrorLines.shortened(command) + "'";
     }
 
-    Command start(String name, String command, Map<String, String> variables, TaskContext context,
-                  Command.Output output)
+    private String name() {
+        return (map ? "map " : "reduce ") + task + " of job " + spec.name();
+    }
+
+    /** Describes the split of this record to the commands that start from now on. */
+    void beginSplit(InputRecord first) {
+        variables.beginSplit(first);
+    }
+
+    /** @param more variables for this command alone */
+    Command start(String name, String command, Map<String, String> more, TaskContext context, Command.Output output)
         throws IOException {
         if (!SYSTEM.newEncoder().canEncode(command)) {
             throw new IOException("a command has characters outside " + SYSTEM + "; set LC_ALL=C.UTF-8 for the worker");
         }
         if (warden == null) {
-            warden = new Warden(JobFiles.workDir(spec, jobId));
-            for (final Map.Entry<String, String> file : spec.files().entrySet()) {
-                Files.createSymbolicLink(warden.folder().resolve(file.getKey()), Path.of(file.getValue()).toRealPath());
-            }
+            folders = TaskFolders.make(JobFiles.workDir(spec, jobId));
+            warden = new Warden(folders);
+            Files.createDirectory(folders.temporary());
+            Files.createDirectory(folders.output());
+            sideFiles = new SideFiles(spec, folders.working());
         }
-        final ProcessBuilder shell = Warden.command(command);
-        describeTask(shell.environment());
-        shell.environment().putAll(variables);
-        final Command started = new Command(name, shell, warden, context, control, spec.taskTimeoutMs(), output);
+        final boolean jobsOwn = Stream.of(spec.mapperCommand(), spec.combinerCommand(), spec.reducerCommand())
+            .anyMatch(Optional.of(command)::equals);
+        final ProcessBuilder shell =
+            Warden.command(jobsOwn && spec.followsHadoop() ? sideFiles.preferredIn(command) : command);
+        variables.addTo(shell.environment(), folders);
+        shell.environment().putAll(more);
+        final Command started = new Command(name, shell, warden, context, control,
+            CommandRules.of(spec, jobsOwn, () -> sideFiles.scriptWithCrLf(command)), output);
         running.add(started);
         return started;
     }
@@ -82,24 +106,7 @@ public final class Commands implements AutoCloseable {
     /** Makes the task's folder for large temporary files, in the job's folder. A command must have been started. */
     Path spills() throws IOException {
         JobFiles.makeWorkDir(spec, jobId);
-        return Files.createDirectories(warden.spills());
-    }
-
-    /** Uses Hadoop's names, and its rule for the job's settings: an underscore for all but letters and digits. */
-    private void describeTask(Map<String, String> environment) {
-        environment.remove(ClusterKey.VARIABLE);
-        environment.remove(ClusterKey.FILE_VARIABLE);
-        spec.options().forEach((option, value) -> {
-            if (!option.startsWith("mr.")) {
-                environment.put(option.replaceAll("[^A-Za-z0-9]", "_"), value);
-            }
-        });
-        environment.put("PATH",
-            environment.getOrDefault("PATH", "/usr/bin:/bin") + File.pathSeparator + warden.folder());
-        environment.put("mapreduce_job_name", spec.name());
-        environment.put("mapreduce_job_reduces", Integer.toString(spec.reduces()));
-        environment.put("mapreduce_task_ismap", Boolean.toString(map));
-        environment.put("mapreduce_task_partition", Integer.toString(task));
+        return Files.createDirectories(folders.spills());
     }
 
     /** Waits for a command's end, and takes the rest of its output. */
@@ -107,6 +114,37 @@ public final class Commands implements AutoCloseable {
         command.finish();
         command.release();
         running.remove(command);
+        if (spec.followsHadoop()) {
+            requireNoExtraOutput(command);
+        }
+    }
+
+    private void requireNoExtraOutput(Command command) {
+        final Optional<Path> extra;
+        try {
+            extra = folders.extraOutput();
+        } catch (final IOException | UncheckedIOException e) {
+            throw command.failed("has left mapreduce_task_output_dir unreadable: " + Reason.of(e), "", e);
+        }
+        if (extra.isPresent()) {
+            throw command.failed("wrote " + ErrorLines.shortened(extra.get().toString()) + " to"
+                + " mapreduce_task_output_dir, whose files reach no output; write to stdout, or to a folder of your"
+                + " own under a name with mapreduce_task_attempt_id", "", null);
+        }
+    }
+
+    /** Fails a task that may have read a changed side file. Call it last, for a job whose copies are sealed. */
+    public void requireUnchangedSideFiles() throws TaskFailed {
+        final Optional<String> changed;
+        try {
+            changed = sideFiles != null && spec.followsHadoop() ? sideFiles.changed() : Optional.empty();
+        } catch (final IOException e) {
+            throw new TaskFailed(name() + ": its side files cannot be checked: " + Reason.of(e), e);
+        }
+        if (changed.isPresent()) {
+            throw new TaskFailed(name() + ": a command has changed the side file " + changed.get()
+                + ", which all tasks share; let it write to a copy", null);
+        }
     }
 
     @Override

@@ -24,21 +24,29 @@ final class ErrorLines {
     private static final int LONGEST_LINE = 4_096;
     private static final int KEPT_LINES = 10;
     private static final int KEPT_CHARACTERS = 300;
-    private static final String STATUS = "reporter:status:";
-    private static final Pattern COUNTER =
-        Pattern.compile("reporter:counter:([^,]{0,128}),([^,]{1,128}),\\s*([-+]?\\d{1,18})");
+    private static final String COUNTER = "counter:([^,]{0,128}),([^,]{1,128}),\\s*([-+]?\\d{1,18})";
 
+    private final String statusPrefix;
+    private final Pattern counterLine;
+    private final boolean anyLineReports;
     private final Map<String, Long> counters = new HashMap<>();
     private final Deque<String> last = new ArrayDeque<>();
     private final AtomicBoolean reported = new AtomicBoolean();
     private String status = "";
+    private volatile boolean waiting;
+
+    ErrorLines(CommandRules rules) {
+        statusPrefix = rules.reporterPrefix() + "status:";
+        counterLine = Pattern.compile(Pattern.quote(rules.reporterPrefix()) + COUNTER);
+        anyLineReports = rules.hadoop();
+    }
 
     /** Reads to the end. A longer line than {@value #LONGEST_LINE} bytes counts as several. */
     void read(InputStream errors) throws IOException {
         final byte[] chunk = new byte[LONGEST_LINE];
         final byte[] line = new byte[LONGEST_LINE];
         int length = 0;
-        for (int count = errors.read(chunk); count >= 0; count = errors.read(chunk)) {
+        for (int count = next(errors, chunk); count >= 0; count = next(errors, chunk)) {
             for (int i = 0; i < count; i++) {
                 if (chunk[i] == '\n' || length == line.length) {
                     take(line, length);
@@ -52,9 +60,24 @@ final class ErrorLines {
         take(line, length);
     }
 
+    private int next(InputStream errors, byte[] chunk) throws IOException {
+        waiting = true;
+        final int count = errors.read(chunk);
+        waiting = false;
+        return count;
+    }
+
+    /** Returns whether all lines so far have been taken, and the stream is still open. Any thread. */
+    boolean isWaiting() {
+        return waiting;
+    }
+
     private void take(byte[] bytes, int length) {
+        if (anyLineReports) {
+            reported.set(true);
+        }
         final String line = new String(bytes, 0, length, StandardCharsets.UTF_8).stripTrailing();
-        final Matcher counter = COUNTER.matcher(line);
+        final Matcher counter = counterLine.matcher(line);
         if (counter.matches()) {
             final String group = counter.group(1).strip();
             if (counters.size() <= MOST_COUNTERS) {
@@ -62,8 +85,8 @@ final class ErrorLines {
                     Long.parseLong(counter.group(3)), Long::sum);
             }
             reported.set(true);
-        } else if (line.startsWith(STATUS)) {
-            keepStatus(shortened(line.substring(STATUS.length()).strip()));
+        } else if (line.startsWith(statusPrefix)) {
+            keepStatus(shortened(line.substring(statusPrefix.length()).strip()));
             reported.set(true);
         } else if (!line.isEmpty()) {
             System.err.println(line);
@@ -87,7 +110,7 @@ final class ErrorLines {
         return line.length() <= KEPT_CHARACTERS ? line : line.substring(0, KEPT_CHARACTERS) + "...";
     }
 
-    /** Returns whether a counter or a status has come since the last call. Any thread, at any time. */
+    /** Returns whether a line that counts as progress has come since the last call. Any thread, at any time. */
     boolean hasReported() {
         return reported.getAndSet(false);
     }

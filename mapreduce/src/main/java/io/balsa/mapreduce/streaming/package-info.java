@@ -10,6 +10,8 @@
  * and only that thread emits.
  * <li>A worker may be killed, or replace its own process. So a separate shell, the {@code Warden}, ends a task's
  * processes when its pipe from the worker closes.
+ * <li>The JDK closes a process's pipes when it exits, which cuts off its children. So {@code Pipes} opens them anew
+ * through /proc. A named pipe would not do: a command that opens /dev/stdin after the input's end would wait for ever.
  * <li>An environment is fixed when a process starts, so a map starts its command anew for each of its files.
  * </ul>
  */

@@ -199,6 +199,23 @@ final class SparkClusterIT {
     }
 
     @Test
+    void aCommandKnowsItsSplitAndItsChildrenAreHeard() throws Exception {
+        final Job job = Job.named("late").reduces(0).input(cluster.uri("/two"))
+            .mapperCommand("{ while kill -0 $$; do sleep 0.05; done 2>&-; echo $mapreduce_map_input_start; } &");
+        SparkMapReduce.run(job.output(cluster.uri("/late")), context);
+        assertEquals("0\n", cluster.contents("/late").get("mr-out-0"));
+    }
+
+    @Test
+    void aCommandThatWritesToASideFileFails() throws Exception {
+        final Job job = Job.named("writer").mapperCommand("echo more >>list").reduces(0).input(cluster.uri("/two"))
+            .file(Files.writeString(directory.resolve("list"), "to be kept\n").toString());
+        assertSays("root".equals(System.getProperty("user.name")) ? "has changed the side file" : "Permission denied",
+            assertThrows(JobFailedException.class,
+                () -> SparkMapReduce.run(job.output(cluster.uri("/written")), context)));
+    }
+
+    @Test
     void aFailingCommandShowsItsStatus() {
         assertSays("status 3", assertThrows(JobFailedException.class, () -> SparkMapReduce.run(Job.named("failing")
             .mapperCommand("exit 3").reduces(0).input(cluster.uri("/two")).output(cluster.uri("/failing")), context)));

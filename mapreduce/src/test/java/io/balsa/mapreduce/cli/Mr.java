@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -29,7 +30,7 @@ final class Mr implements AutoCloseable {
     private final Process process;
     private final Set<ProcessHandle> workers = new HashSet<>();
 
-    private Mr(Path dir, String... arguments) throws IOException {
+    private Mr(Path dir, Map<String, String> variables, String... arguments) throws IOException {
         out = Files.createTempFile(dir, "mr", ".out");
         err = Files.createTempFile(dir, "mr", ".err");
         final List<String> command = new ArrayList<>(List.of("bin/mr"));
@@ -37,17 +38,22 @@ final class Mr implements AutoCloseable {
         final ProcessBuilder builder =
             new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("MR_JAVA", System.getProperty("java.home") + "/bin/java");
+        builder.environment().putAll(variables);
         process = builder.start();
     }
 
     /** @param dir where its words are kept */
     static Mr start(Path dir, String... arguments) throws IOException {
-        return new Mr(dir, arguments);
+        return new Mr(dir, Map.of(), arguments);
     }
 
     /** Starts it and waits for its end. */
     static Mr run(Path dir, String... arguments) throws Exception {
-        final Mr mr = start(dir, arguments);
+        return run(dir, Map.of(), arguments);
+    }
+
+    static Mr run(Path dir, Map<String, String> variables, String... arguments) throws Exception {
+        final Mr mr = new Mr(dir, variables, arguments);
         mr.awaitEnd();
         return mr;
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code mr run} from the shell: what it writes, how it ends, and that nothing of it is left. */
@@ -40,6 +41,16 @@ final class RunCommandIT {
         for (int i = 0; i < 3; i++) {
             Files.writeString(dir.resolve("in" + i + ".txt"), Texts.random(random, 2_000));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--processes,C,C", "--memory=128m,'',none"})
+    void commandsGetTheCallersLocale(String how, String locale, String seen) throws Exception {
+        try (Mr mr = Mr.run(words, Map.of("LC_ALL", locale), "run", "--mapper", "echo ${LC_ALL-none}",
+            "--input", dir + "/in0.txt", "--out", dir + "/out", "--reduces", "0", "--workers", "1", how)) {
+            assertEquals(0, mr.status(), mr::err);
+        }
+        assertEquals(seen + "\n", Files.readString(dir.resolve("out/mr-out-0")));
     }
 
     @ParameterizedTest

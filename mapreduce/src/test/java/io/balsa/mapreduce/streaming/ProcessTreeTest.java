@@ -25,11 +25,14 @@ import io.balsa.mapreduce.task.ReduceTask;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskFailed;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** However a task ends, the processes of its command end too, and its working folder is removed. */
 @Timeout(60)
@@ -42,6 +45,8 @@ final class ProcessTreeTest {
         mv list "$list"
         wait
         """;
+
+    private static final String AFTER_EXIT = "while kill -0 $$; do sleep 0.05; done 2>&-; ";
 
     @TempDir
     private Path dir;
@@ -85,7 +90,54 @@ final class ProcessTreeTest {
 
     @Test
     void whenTheCommandExits() throws Exception {
-        MapReduce.run(job("sleep 600 & { pwd; echo $!; } >\"$list\""));
+        MapReduce.run(job("exec >\"$list\" 2>&1; pwd; sleep 600 & echo $!"));
+        awaitNothingLeft();
+    }
+
+    @Test
+    void alsoInAGroupOfTheirOwnAndHoldingOnlyStderr() throws Exception {
+        StreamingTest.assumeProgram("bash");
+        final JobResult result = MapReduce.run(job("cat; exec >\"$list\"; pwd; "
+            + "bash -c 'set -m; sleep 600 & echo $!; sleep 600 2>&- & echo $!'; setsid sleep 600 & echo $!"));
+        assertEquals("a\t\n", Files.readString(result.outputs().getFirst()));
+        awaitNothingLeft();
+    }
+
+    @Test
+    void butAChildMayReadAndWriteAfterTheCommandHasExited() throws Exception {
+        final Job job = job("exec 3<&0; { " + AFTER_EXIT + "sort -n <&3; echo reporter:counter:a,b,1 >&2; } &")
+            .reducerCommand("exec 3<&0; { " + AFTER_EXIT + "grep -c . /dev/stdin <&3; } &");
+        Files.writeString(dir.resolve("in"), "a line\n".repeat(100_000));
+        final JobResult result = MapReduce.run(job);
+        assertEquals("100000\n", Files.readString(result.outputs().getFirst()));
+        assertEquals(1, result.counters().get("a.b"));
+    }
+
+    @Test
+    @Tag("slow")
+    void andAChildMayComputeInSilence() throws Exception {
+        final Job job = job("{ sleep 3 & while kill -0 $!; do :; done 2>&-; echo late; } &")
+            .taskTimeout(5, TimeUnit.SECONDS);
+        assertEquals("late\t\n", Files.readString(MapReduce.run(job).outputs().getFirst()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sleep 600", "setsid sleep 600", "bash -c 'set -m; sleep 600 & wait'",
+        "sh -c 'while sleep 0.5; do echo reporter:status:alive >&2; done'"})
+    void anIdleChildThatHoldsTheOutputFailsTheTask(String child) throws Exception {
+        StreamingTest.assumeProgram("bash");
+        final Job job = job(child + " & { pwd; echo $!; } >\"$list\"").taskTimeout(2, TimeUnit.SECONDS);
+        final String message = assertThrows(JobFailedException.class, () -> MapReduce.run(job)).getMessage();
+        assertTrue(message.matches(".* has exited, but process.* " + awaitList().getLast()
+            + " \\(.*sleep .* still held its output and had to be killed; .*"), message);
+        awaitNothingLeft();
+    }
+
+    @Test
+    void aFailedCommandWaitsForNoChild() throws Exception {
+        final Job job = job("while :; do :; done & { pwd; echo $!; } >\"$list\"; exit 3");
+        final String message = assertThrows(JobFailedException.class, () -> MapReduce.run(job)).getMessage();
+        assertTrue(message.endsWith("ended with status 3"), message);
         awaitNothingLeft();
     }
 
@@ -116,9 +168,10 @@ final class ProcessTreeTest {
         assertEquals("a\t\n", Files.readString(result.outputs().getFirst()));
     }
 
-    @Test
-    void whenTheJobIsCancelled() throws Exception {
-        final Job job = job(FAMILY);
+    @ParameterizedTest
+    @ValueSource(strings = {FAMILY, "{ " + AFTER_EXIT + "timeout 600 sleep 600 & { pwd; echo $!; } >\"$list\"; } &"})
+    void whenTheJobIsCancelled(String mapper) throws Exception {
+        final Job job = job(mapper);
         final Thread caller = Thread.currentThread();
         final FutureTask<Void> cancel = new FutureTask<>(() -> {
             awaitList();

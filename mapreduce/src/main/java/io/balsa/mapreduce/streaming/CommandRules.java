@@ -1,0 +1,46 @@
+package io.balsa.mapreduce.streaming;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import io.balsa.mapreduce.JobSpec;
+
+/**
+ * How a job has a command watched and judged.
+ *
+ * @param hadoop         see {@link JobSpec#followsHadoop}
+ * @param reporterPrefix begins the lines of counters and status
+ * @param mayFail        whether a status other than 0 is a success
+ * @param scriptWithCrLf finds a side file that explains why the shell could not start the command
+ */
+record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boolean mayFail,
+                    Supplier<Optional<String>> scriptWithCrLf) {
+    private static final String REPORTER = "reporter:";
+    private static final int NOT_EXECUTABLE = 126;
+    private static final int NOT_FOUND = 127;
+
+    /** @param jobsOwn false for a command of the engine, such as the combiner's sort */
+    static CommandRules of(JobSpec spec, boolean jobsOwn, Supplier<Optional<String>> scriptWithCrLf) {
+        final boolean heeds = jobsOwn && spec.followsHadoop();
+        return new CommandRules(spec.followsHadoop(), spec.taskTimeoutMs(),
+            heeds ? spec.options().getOrDefault("stream.stderr.reporter.prefix", REPORTER) : REPORTER,
+            heeds && spec.options().getOrDefault("stream.non.zero.exit.is.failure", "").strip()
+                .equalsIgnoreCase("false"),
+            scriptWithCrLf);
+    }
+
+    /** A program that cannot be started always fails its task, as on Hadoop. */
+    boolean accepts(int status) {
+        return status == 0 || (mayFail && !isFailedStart(status));
+    }
+
+    /** Returns what the shell's own message hides, with a colon before it. */
+    Optional<String> explain(int status) {
+        return (isFailedStart(status) ? scriptWithCrLf.get() : Optional.<String>empty())
+            .map(script -> ": the #! line of " + script + " ends with CR LF; save the script with Unix line ends");
+    }
+
+    private static boolean isFailedStart(int status) {
+        return status == NOT_EXECUTABLE || status == NOT_FOUND;
+    }
+}
