@@ -45,7 +45,7 @@
     <dependency>
       <groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons-compress.version}</version>
       <exclusions>
-        <!-- its archives need them, bzip2 does not -->
+        <!-- its archives need them, the unpackers do not -->
         <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId></exclusion>
         <exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion>
       </exclusions>
@@ -123,6 +123,10 @@
                   <includes>
                     <include>org/apache/commons/compress/compressors/*</include>
                     <include>org/apache/commons/compress/compressors/bzip2/*</include>
+                    <include>org/apache/commons/compress/compressors/lz4/BlockLZ4CompressorInput*</include>
+                    <include>org/apache/commons/compress/compressors/lz77support/Abstract*</include>
+                    <include>org/apache/commons/compress/compressors/snappy/SnappyCompressorInput*</include>
+                    <include>org/apache/commons/compress/*Exception*</include>
                     <include>org/apache/commons/compress/utils/*</include>
                     <include>META-INF/NOTICE.txt</include>
                   </includes>

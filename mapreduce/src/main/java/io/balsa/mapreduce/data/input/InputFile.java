@@ -23,7 +23,7 @@ final class InputFile implements AutoCloseable {
     /** The first bytes as they are stored. */
     private byte[] first = {};
     private byte[] head = {};
-    private boolean packed;
+    private Optional<Packing> packing = Optional.empty();
     private TextKind kind;
     /** What follows the head, unpacked; or what {@link #from} has opened further on. */
     private InputStream rest;
@@ -71,12 +71,11 @@ final class InputFile implements AutoCloseable {
                 Stamps.checkHead(first, stamp.get());
             }
             head = first;
-            final Optional<Packing> packing =
-                spec.encoding().equals(JobSpec.NO_ENCODING) ? Optional.empty() : Packing.of(first);
+            packing = spec.encoding().equals(JobSpec.NO_ENCODING) ? Optional.empty()
+                : Packing.of(first).or(() -> spec.followsHadoop() ? Packing.ofHadoop(name, first) : Optional.empty());
             if (packing.isPresent()) {
                 rest = packing.get().open(from(0));
                 head = rest.readNBytes(HEAD);
-                packed = true;
             }
             kind = TextKind.of(head, spec);
             return this;
@@ -93,7 +92,11 @@ final class InputFile implements AutoCloseable {
     }
 
     boolean isPacked() {
-        return packed;
+        return packing.isPresent();
+    }
+
+    boolean isPackedByHadoop() {
+        return packing.filter(Packing::isOfHadoop).isPresent();
     }
 
     /** Tells whether all stored bytes were read when the file was opened. */

@@ -47,8 +47,12 @@ public record InputPlan(JobSpec spec, List<MapInput> maps, int files, long bytes
         }
     }
 
-    private static InputPlan make(JobSpec spec, Path jobFolder, InputFiles files) {
-        final List<Split> splits = Splits.of(spec, jobFolder, files);
+    private static InputPlan make(JobSpec given, Path jobFolder, InputFiles files) {
+        final List<String> packed = new ArrayList<>();
+        final List<Split> splits = Splits.of(given.withHadoopRules(""), jobFolder, files, packed::add);
+        final JobSpec spec =
+            packed.isEmpty() ? given
+                : given.withHadoopRules("reads " + packed.getFirst() + ", which Hadoop has packed");
         final boolean packs = !spec.lab() && splits.size() > MOST_UNPACKED;
         return new InputPlan(Splits.withFolder(spec, splits).withMarksInWords(true),
             packs ? pack(splits, spec.splitBytes()) : splits.stream().map(MapInput::of).toList(),

@@ -3,6 +3,7 @@ package io.balsa.mapreduce.data.input;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,6 +17,10 @@ enum Magic {
     LZIP("packed with lzip", "LZIP\u0001", "unpack it with 'lzip -d'"),
     COMPRESS("packed with compress", "\u001f\u009d", "unpack it with 'gzip -d'"),
     SNAPPY("packed with snappy", "\u00ff\u0006\u0000\u0000sNaPpY", "unpack it with 'snzip -d'"),
+    SNAPPY_JAVA("packed with snappy-java", "\u0082SNAPPY\u0000", "write it again with gzip or zstd"),
+    LZ4_JAVA("packed with lz4-java", "LZ4Block", "write it again with gzip or zstd"),
+    SEQUENCE_FILE("a SequenceFile of Hadoop", "SEQ", "make it text with 'hadoop fs -text'"),
+    RC_FILE("an RCFile of Hive", "RCF\u0001", "export it as text"),
     PARQUET("a Parquet file", "PAR1", "export it as text"),
     ORC("an ORC file", "ORC\n", "export it as text"),
     AVRO("an Avro file", "Obj\u0001", "export it as text"),
@@ -26,7 +31,10 @@ enum Magic {
         "unpack it with 'unzip', or save the document as text");
 
     /** A text may begin with these: a table of genes with PAR1. The first blocks of such files hold zeros. */
-    private static final Set<Magic> LIKE_TEXT = EnumSet.of(PARQUET, ORC);
+    private static final Set<Magic> LIKE_TEXT = EnumSet.of(PARQUET, ORC, LZ4_JAVA, SEQUENCE_FILE);
+    /** Hadoop knows these packings by a file's name alone. */
+    private static final List<String> HADOOP_SUFFIXES = List.of(".deflate", ".snappy", ".lz4", ".lzo_deflate", ".br");
+    private static final int LONGEST_CHARACTER = 4;
     private static final int TAR_MAGIC = 257;
     private static final byte[] TAR = "ustar".getBytes(StandardCharsets.US_ASCII);
 
@@ -50,6 +58,20 @@ enum Magic {
         return head.length >= TAR_MAGIC + TAR.length
             && Arrays.equals(head, TAR_MAGIC, TAR_MAGIC + TAR.length, TAR, 0, TAR.length)
                 ? Optional.of("is a tar archive; unpack it with 'tar -xf'") : Optional.empty();
+    }
+
+    /** As above, for a file that no packing has unpacked: its name may still say that it is packed. */
+    static Optional<String> refusal(String file, byte[] head) {
+        return refusal(head).or(() -> HADOOP_SUFFIXES.stream().filter(suffix -> file.endsWith(suffix) && !isText(head))
+            .map(suffix -> "is named " + suffix + ", and is damaged or in a form that cannot be unpacked; make it text "
+                + "with 'hadoop fs -text'")
+            .findFirst());
+    }
+
+    /** Tells whether the bytes are UTF-8 without a zero. A full head may end within a character. */
+    static boolean isText(byte[] head) {
+        final int malformed = Utf8.firstMalformed(head, 0, head.length);
+        return (malformed < 0 || malformed > InputFile.HEAD - LONGEST_CHARACTER) && !hasZero(head);
     }
 
     private static boolean hasZero(byte[] head) {

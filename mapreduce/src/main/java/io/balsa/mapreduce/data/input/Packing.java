@@ -1,12 +1,17 @@
 package io.balsa.mapreduce.data.input;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
+import org.apache.commons.compress.compressors.lz4.BlockLZ4CompressorInputStream;
+import org.apache.commons.compress.compressors.snappy.SnappyCompressorInputStream;
 import org.tukaani.xz.XZInputStream;
 
 /** The ways to pack a file that are unpacked while it is read, known by the file's first bytes. */
@@ -45,11 +50,33 @@ enum Packing {
         InputStream open(InputStream packed) throws IOException {
             return new XZInputStream(new BufferedInputStream(packed, BUFFER), MOST_KIB);
         }
+    },
+    /** This and the next two are Hadoop's. They have no magic number, so {@link #ofHadoop} tries them. */
+    DEFLATE("") {
+        @Override
+        InputStream open(InputStream packed) {
+            return new ZlibStreams(packed);
+        }
+    },
+    SNAPPY("") {
+        @Override
+        InputStream open(InputStream packed) {
+            return new HadoopBlocks(packed, chunk -> new SnappyCompressorInputStream(chunk, SNAPPY_WINDOW));
+        }
+    },
+    LZ4("") {
+        @Override
+        InputStream open(InputStream packed) {
+            return new HadoopBlocks(packed, BlockLZ4CompressorInputStream::new);
+        }
     };
 
     private static final int BUFFER = 1 << 16;
     /** How much memory a file may ask for to be unpacked: 128 MiB, as zstd allows too. */
     private static final int MOST_KIB = 1 << 17;
+    private static final int SNAPPY_WINDOW = 1 << 16;
+    /** So much text does not come of other bytes by chance. */
+    private static final int TRIAL_BYTES = 1 << 10;
 
     private final byte[] magic;
 
@@ -57,14 +84,38 @@ enum Packing {
         this.magic = HexFormat.of().parseHex(magic);
     }
 
-    /** Returns how a file is packed that begins with {@code head}; empty if it is not. */
+    /** Returns the packing whose magic number begins {@code head}, if there is one. */
     static Optional<Packing> of(byte[] head) {
         for (final Packing packing : values()) {
-            if (Magic.begins(head, packing.magic) && (packing != BZIP2 || isBzip2(head))) {
+            if (!packing.isOfHadoop() && Magic.begins(head, packing.magic) && (packing != BZIP2 || isBzip2(head))) {
                 return Optional.of(packing);
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the packing of Hadoop that unpacks {@code head}, if there is one. */
+    static Optional<Packing> ofHadoop(String file, byte[] head) {
+        return Stream.of(DEFLATE, SNAPPY, LZ4).filter(packing -> packing.unpacks(file, head)).findFirst();
+    }
+
+    boolean isOfHadoop() {
+        return magic.length == 0;
+    }
+
+    private boolean unpacks(String file, byte[] head) {
+        final boolean mayBegin = this == DEFLATE ? head.length > 0 && head[0] == 'x'
+            : head.length == Integer.BYTES || (head.length > Integer.BYTES && head[Integer.BYTES] == 0);
+        if (!mayBegin || Magic.isText(head)) {
+            return false;
+        }
+        try (InputStream text = open(new ByteArrayInputStream(head))) {
+            // Blocks without text are only zeros, so the name has to tell.
+            return text.readNBytes(TRIAL_BYTES).length > 0 || this == DEFLATE
+                || file.endsWith("." + name().toLowerCase(Locale.ROOT));
+        } catch (final IOException other) {
+            return false;
+        }
     }
 
     /** Text may begin with the same letters: the block size follows, and the magic number of a block or the end. */

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InvalidJobException;
@@ -33,6 +34,11 @@ public final class Splits {
      * @throws InvalidJobException if an input is not there or cannot be read, or there is none at all
      */
     public static List<Split> of(JobSpec spec, Path jobFolder, InputFiles files) {
+        return of(spec, jobFolder, files, file -> {});
+    }
+
+    /** As above, and names each file that has a packing of Hadoop. */
+    static List<Split> of(JobSpec spec, Path jobFolder, InputFiles files, Consumer<String> packedByHadoop) {
         final OwnFiles own = ownFiles(spec, files);
         final List<Status> stored = new ArrayList<>();
         final Set<String> streams = new LinkedHashSet<>();
@@ -61,7 +67,7 @@ public final class Splits {
         final List<Split> splits = new ArrayList<>();
         for (final Status file : stored) {
             if (splits.isEmpty() || !splits.getLast().file().equals(file.name())) {
-                cut(file, spec, files, splits);
+                cut(file, spec, files, splits, packedByHadoop);
             }
         }
         return List.copyOf(splits);
@@ -124,14 +130,20 @@ public final class Splits {
         return spec.lab() || spec.format() == InputFormat.WHOLE_FILES;
     }
 
-    private static void cut(Status file, JobSpec spec, InputFiles files, List<Split> splits) {
+    private static void cut(Status file, JobSpec spec, InputFiles files, List<Split> splits,
+                            Consumer<String> packedByHadoop) {
         final long size = file.length();
         final boolean whole;
         final Optional<FileStamp> stamp;
         try (InputFile input = InputFile.open(files, file.name(), size, spec)) {
             whole = input.isPacked() || isWhole(spec);
+            if (input.isPackedByHadoop()) {
+                packedByHadoop.accept(file.name());
+            }
             if (spec.format() != InputFormat.WHOLE_FILES && !spec.encoding().equals(JobSpec.NO_ENCODING)) {
-                Magic.refusal(input.head()).ifPresent(what -> {
+                final Optional<String> refusal =
+                    input.isPacked() ? Magic.refusal(input.head()) : Magic.refusal(file.name(), input.head());
+                refusal.ifPresent(what -> {
                     throw new InvalidJobException("input " + file.name() + " " + what);
                 });
             }

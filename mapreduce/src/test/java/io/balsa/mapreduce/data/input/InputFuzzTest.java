@@ -63,6 +63,6 @@ class InputFuzzTest {
     private JobSpec job(byte[] contents, int splitBytes) throws IOException {
         return new WordCount().define(Map.of()).format(InputFormat.LINES).splitBytes(splitBytes)
             .input(Files.write(dir.resolve("input"), contents).toString()).output(dir.resolve("out"))
-            .taskMemory(JobSpec.MIN_TASK_MEMORY).spec();
+            .taskMemory(JobSpec.MIN_TASK_MEMORY).spec().withHadoopRules("");
     }
 }

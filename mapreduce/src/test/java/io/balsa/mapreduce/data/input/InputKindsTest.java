@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 
 import com.github.luben.zstd.ZstdOutputStream;
@@ -44,7 +45,7 @@ final class InputKindsTest {
         final Path file = Files.write(directory.resolve("input"), contents);
         final Job job = new WordCount().define(Map.of()).format(format).input(file.toString()).splitBytes(splitBytes)
             .taskMemory(JobSpec.MIN_TASK_MEMORY).output(directory.resolve("out"));
-        return (encoding.isEmpty() ? job : job.encoding(encoding)).spec();
+        return (encoding.isEmpty() ? job : job.encoding(encoding)).spec().withHadoopRules("");
     }
 
     private List<String> lines(byte[] contents) throws Exception {
@@ -56,11 +57,16 @@ final class InputKindsTest {
         if (packing == Packing.ZSTD_FRAMES) {
             packed.write(HexFormat.of().parseHex("502a4d180400000001020304"));
         }
+        if (packing == Packing.SNAPPY || packing == Packing.LZ4) {
+            return HadoopFilesTest.blocks(packing, contents, 20_000);
+        }
         try (OutputStream out = switch (packing) {
             case GZIP -> new GZIPOutputStream(packed);
             case ZSTD, ZSTD_FRAMES -> new ZstdOutputStream(packed);
             case BZIP2 -> new BZip2CompressorOutputStream(packed);
             case XZ -> new XZOutputStream(packed, new LZMA2Options(1));
+            case DEFLATE -> new DeflaterOutputStream(packed);
+            case SNAPPY, LZ4 -> throw new AssertionError(packing);
         }) {
             out.write(contents);
         }
@@ -109,7 +115,8 @@ final class InputKindsTest {
 
     @ParameterizedTest
     @CsvSource({"504b0304140000,zip", "377abcaf271c,7z", "04224d18,lz4", "ff060000734e61507059,snappy",
-        "5041523115001500,Parquet", "255044462d,PDF", "d0cf11e0a1b11ae1,Office"})
+        "5041523115001500,Parquet", "255044462d,PDF", "d0cf11e0a1b11ae1,Office", "534551060161016200,SequenceFile",
+        "5243460100,RCFile", "82534e4150505900,snappy-java", "4c5a34426c6f636b1600,lz4-java"})
     void whatIsNeitherTextNorUnpackedIsRefusedByNameWithWhatToDo(String head, String name) {
         final InvalidJobException refused =
             assertThrows(InvalidJobException.class, () -> lines(HexFormat.of().parseHex(head)));
@@ -117,7 +124,7 @@ final class InputKindsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"PAR1\tXp22.3", "ORC\nELF", "BZh is no text", "PK"})
+    @ValueSource(strings = {"PAR1\tXp22.3", "ORC\nELF", "BZh is no text", "PK", "SEQ\tACGT", "x^2 + 1", "LZ4Block"})
     void wordsWithWhichOtherFilesBeginAreText(String text) throws Exception {
         assertEquals(text.lines().toList(),
             lines(text.getBytes(UTF_8)).stream().map(line -> line.replaceFirst("\\d+:", "")).toList());
