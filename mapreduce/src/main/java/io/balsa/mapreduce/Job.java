@@ -12,7 +12,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 import io.balsa.mapreduce.JobSpec.JobClasses;
 import io.balsa.mapreduce.code.HeldJars;
@@ -29,11 +28,6 @@ public final class Job {
     private static final long DEFAULT_TASK_MEMORY = 48L << 20;
     private static final long DEFAULT_SPLIT_BYTES = 32L << 20;
     private static final int DEFAULT_MAX_ATTEMPTS = 4;
-    /** Hadoop's settings, by their present and former names, that change the keys of commands or their order. */
-    private static final Pattern KEY_SETTINGS = Pattern.compile("stream\\..*|mapreduce\\.(partition|fieldsel)\\..*"
-        + "|mapred\\.text\\.key\\..*|num\\.key\\.fields\\.for\\.partition|key\\.value\\.separator\\.in\\.input\\.line"
-        + "|map(red|reduce)?\\..*\\.(separator|(comparator|partitioner|groupfn)\\.class)"
-        + "|mapred\\.partitioner\\.class");
 
     private final String name;
     private String mapper = "";
@@ -45,18 +39,20 @@ public final class Job {
     private final List<String> jars = new ArrayList<>();
     private InputFormat format = InputFormat.LINES;
     private final List<String> inputs = new ArrayList<>();
-    private OptionalInt reduces = OptionalInt.empty();
+    private Optional<Long> reduces = Optional.empty();
+    private OptionalInt defaultReduces = OptionalInt.empty();
     private boolean oneReduce;
     private String output = Locations.of("out");
     private Optional<String> work = Optional.empty();
     private OptionalLong taskMemory = OptionalLong.empty();
-    private long splitBytes = DEFAULT_SPLIT_BYTES;
+    private Optional<Long> splitBytes = Optional.empty();
     private boolean lab;
     private boolean sortValues;
     private int maxSkipped;
-    private int maxAttempts = DEFAULT_MAX_ATTEMPTS;
-    private long taskTimeoutMs = JobSpec.DEFAULT_TASK_TIMEOUT_MS;
+    private Optional<Long> maxAttempts = Optional.empty();
+    private Optional<Long> taskTimeoutMs = Optional.empty();
     private boolean backups;
+    private boolean hadoopSettings;
     private final TreeMap<String, String> options = new TreeMap<>();
 
     private Job(String name) {
@@ -112,7 +108,7 @@ public final class Job {
         return option(JobSpec.COMBINER, command);
     }
 
-    /** By default {@link HashPartitioner}. */
+    /** By default {@link HashPartitioner}, or Hadoop's hash if both mapper and reducer are commands. */
     public Job partitioner(Class<? extends Partitioner> partitioner) {
         this.partitioner = Optional.of(partitioner.getName());
         return this;
@@ -188,7 +184,7 @@ public final class Job {
      * of its own, unsorted, and the job needs no reducer.
      */
     public Job reduces(int reduces) {
-        this.reduces = OptionalInt.of(reduces);
+        this.reduces = Optional.of((long) reduces);
         return this;
     }
 
@@ -236,12 +232,13 @@ public final class Job {
 
     /** Sets {@link #reduces} and {@link #taskMemory}, each only if it has not been set. */
     public Job defaults(int defaultReduces, long defaultTaskMemory) {
-        return reduces(reduces.orElse(defaultReduces)).taskMemory(taskMemory.orElse(defaultTaskMemory));
+        this.defaultReduces = OptionalInt.of(this.defaultReduces.orElse(defaultReduces));
+        return taskMemory(taskMemory.orElse(defaultTaskMemory));
     }
 
     /** The length of a map task's part of a large file, and the most that it takes of small files. */
     public Job splitBytes(long bytes) {
-        this.splitBytes = bytes;
+        this.splitBytes = Optional.of(bytes);
         return this;
     }
 
@@ -269,7 +266,7 @@ public final class Job {
 
     /** How often a task is tried before the job fails. */
     public Job maxAttempts(int attempts) {
-        this.maxAttempts = attempts;
+        this.maxAttempts = Optional.of((long) attempts);
         return this;
     }
 
@@ -277,7 +274,7 @@ public final class Job {
      * After how long without a record consumed or emitted, or {@link TaskContext#progress}, a task is tried elsewhere.
      */
     public Job taskTimeout(long amount, TimeUnit unit) {
-        this.taskTimeoutMs = unit.toMillis(amount);
+        this.taskTimeoutMs = Optional.of(unit.toMillis(amount));
         return this;
     }
 
@@ -290,6 +287,20 @@ public final class Job {
     /** A setting of the job's own classes, see {@link TaskContext#option}. */
     public Job option(String option, String value) {
         options.put(option, value);
+        return this;
+    }
+
+    /** Sets a variable in the environment of the job's commands. */
+    public Job variable(String variable, String value) {
+        return option(JobSpec.VARIABLE + variable, value);
+    }
+
+    /**
+     * Heeds or refuses Hadoop's settings among the options, such as {@code mapreduce.job.reduces}. A job with a command
+     * always does; otherwise all options are the job's own.
+     */
+    public Job hadoopSettings() {
+        hadoopSettings = true;
         return this;
     }
 
@@ -319,30 +330,23 @@ public final class Job {
     }
 
     JobSpec spec(List<String> jarsToRun) {
-        final JobSpec spec = new JobSpec(name,
+        final JobSpec described = new JobSpec(name,
             new JobClasses(mapper, reducer, combiner, partitioner, keyCodec, valueCodec), jarsToRun, format, inputs,
-            oneReduce ? 1 : reduces.orElse(1), output, work.orElse(Locations.resolve(output, ".mr")),
-            taskMemory.orElse(DEFAULT_TASK_MEMORY), splitBytes, lab, sortValues, maxSkipped, maxAttempts, taskTimeoutMs,
-            backups, options);
-        if (spec.mapperCommand().isPresent() || spec.reducerCommand().isPresent()) {
-            refuseKeySettings();
-        }
+            oneReduce ? 1 : reduces.map(Long::intValue).orElse(defaultReduces.orElse(1)), output,
+            work.orElse(Locations.resolve(output, ".mr")), taskMemory.orElse(DEFAULT_TASK_MEMORY),
+            splitBytes.orElse(DEFAULT_SPLIT_BYTES), lab, sortValues, maxSkipped,
+            maxAttempts.map(Long::intValue).orElse(DEFAULT_MAX_ATTEMPTS),
+            taskTimeoutMs.orElse(JobSpec.DEFAULT_TASK_TIMEOUT_MS), backups, options);
+        final JobSpec spec = hadoopSettings || described.hasCommands() ? HadoopSettings.apply(described,
+            new HadoopSettings.Given(oneReduce ? Optional.of(1L) : reduces, maxAttempts, taskTimeoutMs, splitBytes))
+            : described;
         if (jarsToRun.stream().allMatch(Locations::isLocal)) {
             JobCode.load(spec).close();
         }
         if (!spec.encoding().isEmpty() && !spec.encoding().equals(JobSpec.NO_ENCODING)) {
             requireEncoding(spec.encoding());
         }
-        return spec.mapperCommand().isPresent() || spec.reducerCommand().isPresent() ? spec.withHadoopRules("") : spec;
-    }
-
-    private void refuseKeySettings() {
-        final List<String> given = options.keySet().stream().filter(KEY_SETTINGS.asMatchPredicate()).toList();
-        if (!given.isEmpty()) {
-            throw new InvalidJobException("job " + name + " sets Hadoop's " + String.join(", ", given)
-                + ", which Balsa does not heed: a key ends at the first tab and sorts by its bytes; leave that out, "
-                + "and let the mapper write such keys");
-        }
+        return spec;
     }
 
     private void requireEncoding(String encoding) {

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import io.balsa.mapreduce.code.ContextLoader;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.JobLoader;
+import io.balsa.mapreduce.hadoop.KeyRules;
 
 /**
  * The classes of a job, found and looked over; makes an object of each for every task that needs one.
@@ -85,7 +86,7 @@ public final class JobCode implements AutoCloseable {
         if (spec.reducerCommand().isEmpty() && spec.reduces() > 0) {
             reducer();
         }
-        if (spec.mapperCommand().isPresent() || spec.reducerCommand().isPresent()) {
+        if (spec.hasCommands()) {
             requireText(keyCodec());
             requireText(valueCodec());
         }
@@ -127,7 +128,18 @@ public final class JobCode implements AutoCloseable {
     public Partitioner partitioner() {
         return spec.classes().partitioner().<Partitioner>map(
             name -> (Partitioner) oneOf("partitioner", name, Partitioner.class, Partitioner.class))
-            .orElseGet(HashPartitioner::new);
+            .orElseGet(this::defaultPartitioner);
+    }
+
+    private Partitioner defaultPartitioner() {
+        if (!spec.followsHadoop() || spec.mapperCommand().isEmpty() || spec.reducerCommand().isEmpty()) {
+            return new HashPartitioner();
+        }
+        if (KeyRules.of(spec.options()).isPlain()) {
+            return (key, offset, length, reduces) -> KeyRules.PLAIN.reduceOf(key, offset, offset + length, reduces);
+        }
+        // Under other rules the mapper has put the reduce before the key.
+        return (key, offset, length, reduces) -> (key[offset] & 0xff) << Byte.SIZE | (key[offset + 1] & 0xff);
     }
 
     public Codec<?> keyCodec() {

@@ -61,6 +61,8 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     private static final String HADOOP_RULES = "mr.hadoopRules";
     /** Begins the option of each side file; the file's name in the working folder follows. */
     static final String FILE = "mr.file.";
+    /** Begins the option of each variable for the commands; the variable's name follows. */
+    static final String VARIABLE = "mr.env.";
     /** Begins the option of each command. The name of the class that a command replaces is empty. */
     private static final String COMMAND = "mr.command.";
     static final String MAPPER = COMMAND + "mapper";
@@ -161,6 +163,10 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     /** Returns the shell command that stands for the reducer's class, if there is one. */
     public Optional<String> reducerCommand() {
         return Optional.ofNullable(options.get(REDUCER));
+    }
+
+    boolean hasCommands() {
+        return options.containsKey(MAPPER) || options.containsKey(REDUCER);
     }
 
     /** Returns the locations of the side files, by the names that they have in a command's working folder. */

@@ -115,9 +115,9 @@ final class JobTest {
     void whatIsNoJobIsRefused() {
         final byte[] bytes = job().spec().encode();
         assertThrows(InvalidJobException.class, () -> JobSpec.decode(Arrays.copyOf(bytes, bytes.length / 2)));
-        bytes[0] = 3;
+        bytes[0] = 4;
         assertTrue(assertThrows(InvalidJobException.class, () -> JobSpec.decode(bytes)).getMessage()
-            .contains("version 3"));
+            .contains("version 4"));
     }
 
     @Test

@@ -12,17 +12,18 @@ import picocli.CommandLine.Option;
 /** Describes a job of shell commands. */
 final class CommandOptions {
     private static final String UNCHANGED = "cat";
+    private static final String NO_REDUCER = "org.apache.hadoop.mapred.lib.IdentityReducer";
 
-    @Option(names = "--mapper", paramLabel = "CMD", description = "a shell command that reads lines and writes "
-        + "KEY<tab>VALUE lines, as in Hadoop Streaming (default with --reducer: cat)")
+    @Option(names = {"--mapper", "-mapper"}, paramLabel = "CMD", description = "a shell command that reads lines and "
+        + "writes KEY<tab>VALUE lines, as in Hadoop Streaming (default with --reducer: cat)")
     private String mapper;
 
-    @Option(names = "--combiner", paramLabel = "CMD",
+    @Option(names = {"--combiner", "-combiner"}, paramLabel = "CMD",
         description = "a shell command that reads the sorted pairs of one file or split and writes fewer")
     private String combiner;
 
-    @Option(names = "--reducer", paramLabel = "CMD", description = "a shell command that reads the sorted pairs of one "
-        + "reduce and writes its output (default with --mapper: cat)")
+    @Option(names = {"--reducer", "-reducer"}, paramLabel = "CMD", description = "a shell command that reads the "
+        + "sorted pairs of one reduce and writes its output (default with --mapper: cat)")
     private String reducer;
 
     boolean areGiven() {
@@ -31,7 +32,7 @@ final class CommandOptions {
 
     Job job() {
         final Job job = Job.named("streaming").mapperCommand(Objects.toString(mapper, UNCHANGED))
-            .reducerCommand(Objects.toString(reducer, UNCHANGED));
+            .reducerCommand(Objects.toString(reducer, NO_REDUCER));
         return combiner == null ? job : job.combinerCommand(combiner);
     }
 

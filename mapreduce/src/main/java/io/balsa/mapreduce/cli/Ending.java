@@ -25,7 +25,8 @@ final class Ending {
             }
             case FAILED -> {
                 job.trace().lines().map(Printable::line).forEach(System.err::println);
-                Main.say(name(job) + " has failed: " + job.message()); // last, where people look first
+                // Last, where people look first.
+                Main.say(name(job) + " has failed: " + withMemoryOption(job.message(), "--memory"));
                 yield ExitStatus.NEGATIVE;
             }
             case CANCELLED -> {
@@ -34,6 +35,11 @@ final class Ending {
             }
             case RUNNING -> throw new IllegalStateException(name(job) + " has not ended");
         };
+    }
+
+    /** Names the option in a task's advice to give it more memory. */
+    static String withMemoryOption(String message, String option) {
+        return message.replace("give tasks more memory", "give tasks more memory with " + option);
     }
 
     private static String written(JobStatus job) {

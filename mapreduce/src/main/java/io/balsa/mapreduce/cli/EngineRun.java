@@ -52,7 +52,9 @@ final class EngineRun {
                     failed.details().lines().map(Printable::line).forEach(System.err::println);
                 }
             }
-            Main.say("job " + spec.name() + " has failed on " + engine.name() + ": " + e.getMessage());
+            Main.say("job " + spec.name() + " has failed on " + engine.name() + ": "
+                + Ending.withMemoryOption(String.valueOf(e.getMessage()),
+                    spec.fitsMemory() ? "spark.executor.memory (--memory for a local master)" : "Job.taskMemory"));
             return ExitStatus.NEGATIVE;
         }
     }

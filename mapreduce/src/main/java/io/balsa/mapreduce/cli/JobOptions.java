@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.balsa.cli.AmountConverters;
 import io.balsa.mapreduce.InvalidJobException;
@@ -18,6 +19,8 @@ import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.ContextLoader;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.hadoop.Setting;
+import io.balsa.mapreduce.samples.Samples;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -39,9 +42,12 @@ final class JobOptions {
     @Mixin
     private CommandOptions commands;
 
-    @Option(names = "--input", required = true, paramLabel = "GLOB",
-        description = "files to read, a folder, or - for standard input; may be repeated")
-    private List<String> inputs;
+    @Mixin
+    private HadoopOptions hadoop;
+
+    @Option(names = "--input", paramLabel = "GLOB",
+        description = "files to read, a folder, or - for standard input; required, and may be repeated")
+    private List<String> inputs = List.of();
 
     @Parameters(index = "1..*", paramLabel = "FILE", description = "more files to read, which a shell makes of "
         + "--input *.txt without quotes")
@@ -51,7 +57,7 @@ final class JobOptions {
         + "such as windows-1252 (default: UTF-8); none gives the job their bytes as they are")
     private String encoding;
 
-    @Option(names = "--out", required = true, paramLabel = "DIR", description = "where mr-out-0, mr-out-1, ... go")
+    @Option(names = "--out", paramLabel = "DIR", description = "where mr-out-0, mr-out-1, ... go; required")
     private String out;
 
     @Option(names = "--reduces", paramLabel = "R",
@@ -109,6 +115,13 @@ final class JobOptions {
 
     /** @param localJar gives a local path for the location of a jar */
     HeldJars holdJars(UnaryOperator<String> localJar) {
+        hadoop.refuseUnsupported();
+        if (inputs.isEmpty() && hadoop.inputs().isEmpty()) {
+            throw new IllegalArgumentException("--input is missing; give the files to read");
+        }
+        if (hadoop.output(out).isEmpty()) {
+            throw new IllegalArgumentException("--out is missing; give a folder for the outputs");
+        }
         if (!jars.isEmpty()) {
             JobLog.install();
         }
@@ -128,8 +141,14 @@ final class JobOptions {
             throw new IllegalArgumentException("no job is given; name a sample or a class, or give --mapper");
         }
         try (ContextLoader context = new ContextLoader(loader)) {
-            return JobNames.find(job, loader).define(settings);
+            final Job defined = JobNames.find(job, loader).define(hadoop.settings(settings));
+            return isOwnJob() ? defined : defined.hadoopSettings();
         }
+    }
+
+    /** Returns whether the job is a class of the user's, to which all settings belong. */
+    private boolean isOwnJob() {
+        return !commands.areGiven() && Samples.named(job).isEmpty();
     }
 
     /** A job of commands has no name, so its first parameter is an input that a shell made of a glob. */
@@ -161,14 +180,16 @@ final class JobOptions {
     }
 
     private JobSpec withOptions(Job described, HeldJars held) {
-        described.options(settings).output(out);
+        described.options(hadoop.settings(settings)).output(hadoop.output(out).orElseThrow());
         inputs.forEach(described::input);
+        hadoop.inputs().forEach(described::input);
         moreInputs.forEach(described::input);
         held.paths().forEach(described::jar);
-        files.forEach(described::file);
-        if (reduces != null) {
-            described.reduces(reduces);
-        }
+        files.stream().flatMap(JobOptions::sideFiles).forEach(described::file);
+        hadoop.files().forEach(described::file);
+        hadoop.variables().forEach(described::variable);
+        final Optional<Integer> asked = hadoop.reduces(reduces);
+        asked.ifPresent(described::reduces);
         if (skip != null) {
             described.skipRecords(skip);
         }
@@ -193,13 +214,39 @@ final class JobOptions {
         if (backups) {
             described.backups();
         }
-        final JobSpec spec = described.spec();
+        final JobSpec spec;
+        try {
+            spec = described.spec();
+        } catch (final InvalidJobException e) {
+            throw new InvalidJobException(hadoop.translate(e.getMessage()), e);
+        }
         CommandOptions.warnOfFilesLeftHere(spec);
-        if (reduces != null && reduces != spec.reduces()) {
-            Main.say("job " + spec.name() + " needs all its pairs in one reduce; --reduces " + reduces
+        if (asked.isPresent() && asked.get() != spec.reduces()) {
+            Main.say("job " + spec.name() + " needs all its pairs in one reduce; --reduces " + asked.get()
                 + " is not used");
         }
+        if (spec.mapperCommand().isEmpty() && spec.reducerCommand().isEmpty()) {
+            checkJobOfClasses(spec);
+        }
         return spec;
+    }
+
+    /** A name with commas is a list, unless a file has that name. */
+    private static Stream<String> sideFiles(String option) {
+        final boolean list = option.contains(",") && Locations.isLocal(Locations.of(option))
+            && !Files.exists(Path.of(Locations.of(option.replaceFirst("#[^/#]*$", ""))));
+        return list ? HadoopOptions.atCommas(option).stream() : Stream.of(option);
+    }
+
+    private void checkJobOfClasses(JobSpec spec) {
+        if (!hadoop.variables().isEmpty()) {
+            throw new IllegalArgumentException("-cmdenv: job " + spec.name() + " has no commands; give -D instead");
+        }
+        final List<String> hadoops = hadoop.settings(settings).keySet().stream().filter(Setting::isKnown).toList();
+        if (isOwnJob() && !hadoops.isEmpty()) {
+            Main.say("warning: job " + spec.name() + " gets " + String.join(", ", hadoops) + " as its own options, "
+                + "which count only if it reads them or calls Job.hadoopSettings(); mr has options such as --reduces");
+        }
     }
 
     /** Warns where so many tasks in one process may not fit into its heap. A job with fewer tasks still runs. */

@@ -46,8 +46,10 @@ public final class Main implements Runnable {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Main(), GroupOptions.factory(CoordinatorsOptions::new))
-            .registerConverter(Duration.class, new AmountConverters.Time())
+        final CommandLine mr = new CommandLine(new Main(), GroupOptions.factory(CoordinatorsOptions::new));
+        HadoopOptions.addRefusedTo(mr.getSubcommands().get("run").getCommandSpec());
+        HadoopOptions.addRefusedTo(mr.getSubcommands().get("submit").getCommandSpec());
+        return mr.registerConverter(Duration.class, new AmountConverters.Time())
             .setParameterExceptionHandler(Main::onMistake)
             .setExecutionExceptionHandler((failure, command, parsed) -> statusOf(failure))
             .setExitCodeExceptionMapper(unforeseen -> ExitStatus.FAILED);

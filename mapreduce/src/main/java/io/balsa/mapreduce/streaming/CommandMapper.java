@@ -11,7 +11,7 @@ import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 
 /**
- * Writes records to the mapper's command and emits its lines: the key ends at the first tab. With a combiner, the lines
+ * Writes records to the mapper's command and emits its lines by the {@link LineProtocol}. With a combiner, the lines
  * of each file, or split of one, pass through a {@code sort} and a combiner's command of their own first.
  */
 final class CommandMapper implements ByteMapper {
@@ -19,6 +19,7 @@ final class CommandMapper implements ByteMapper {
 
     private final Commands commands;
     private final JobSpec spec;
+    private final LineProtocol protocol;
     private final boolean combines;
     private ByteOutput output;
     private String file = "";
@@ -29,6 +30,7 @@ final class CommandMapper implements ByteMapper {
     CommandMapper(Commands commands, JobSpec spec) {
         this.commands = commands;
         this.spec = spec;
+        protocol = new LineProtocol(spec);
         combines = spec.combinerCommand().isPresent() && spec.reduces() > 0;
     }
 
@@ -41,6 +43,9 @@ final class CommandMapper implements ByteMapper {
         }
         final int end = record.offset() + record.length();
         mapper.write(record.array(), record.offset(), record.length());
+        if (protocol.lacksTab(record.array(), record.offset(), end)) {
+            mapper.write('\t');
+        }
         if (spec.format() == InputFormat.LINES || record.length() > 0 && record.array()[end - 1] != '\n') {
             mapper.write('\n');
         }
@@ -52,37 +57,29 @@ final class CommandMapper implements ByteMapper {
         } else if (combines) {
             final String command = spec.combinerCommand().orElseThrow();
             final String name = commands.name("combiner", command);
-            combiner = commands.start(name, command, Map.of(), output, lines(name, this::emit));
+            combiner = commands.start(name, command, Map.of(), output, protocol.lines(name, this::combined));
             sort = commands.start(commands.name("the combiner's", "sort"), SORT + (spec.taskMemory() >> 11) + "K",
                 Map.of("TMPDIR", commands.spills().toString()), output,
-                sorted -> combiner.write(sorted, 0, sorted.length));
+                protocol.fromSort(combiner));
         }
         file = next;
         final String uri = Locations.isLocal(file) ? "file:" + file : file;
         final String command = spec.mapperCommand().orElseThrow();
         final String name = commands.name(file + ": mapper", command);
         mapper = commands.start(name, command, Map.of("mapreduce_map_input_file", uri, "map_input_file", uri), output,
-            lines(name, combines ? this::sort : this::emit));
+            protocol.lines(name, this::mapped));
     }
 
-    private OutputLines lines(String name, OutputLines.Receiver receiver) {
-        return new OutputLines(name, spec.taskMemory() / 4, receiver);
-    }
-
-    /** Without reduces the whole line is the key, so that it reaches the output as it is. */
-    private void emit(byte[] line, int from, int to) {
-        final int tab = spec.reduces() == 0 ? to : OutputLines.indexOf('\t', line, from, to);
-        final int value = Math.min(tab + 1, to);
-        output.emit(line, from, tab - from, line, value, to - value);
-    }
-
-    /** The combiner gets its lines as a reducer does, each with a tab. */
-    private void sort(byte[] line, int from, int to) {
-        sort.write(line, from, to - from);
-        if (OutputLines.indexOf('\t', line, from, to) == to) {
-            sort.write('\t');
+    private void mapped(byte[] line, int from, int to) {
+        if (combines) {
+            protocol.toSort(line, from, to, sort);
+        } else {
+            protocol.emitMapped(line, from, to, output);
         }
-        sort.write('\n');
+    }
+
+    private void combined(byte[] line, int from, int to) {
+        protocol.emitCombined(line, from, to, output);
     }
 
     @Override

@@ -5,42 +5,60 @@ import java.util.Map;
 
 import io.balsa.mapreduce.ByteGroup;
 import io.balsa.mapreduce.ByteReducer;
+import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.TaskContext;
 
-/** Writes each pair to the reducer's command as key, tab and value, and copies the command's stdout to the output. */
+/**
+ * Writes each pair to the reducer's command, and copies the command's stdout to the output. The command starts with the
+ * first key, since Hadoop drops the output of a reducer without input.
+ */
 final class CommandReducer implements ByteReducer, Command.Output {
     private final Commands commands;
-    private final String command;
+    private final JobSpec spec;
+    private final LineProtocol protocol;
+    private TaskContext context;
     private Command reducer;
     private ReduceOutput output;
     private boolean withinLine;
 
-    CommandReducer(Commands commands, String command) {
+    CommandReducer(Commands commands, JobSpec spec) {
         this.commands = commands;
-        this.command = command;
+        this.spec = spec;
+        protocol = new LineProtocol(spec);
     }
 
     @Override
-    public void open(TaskContext context) throws IOException {
-        reducer = commands.start(commands.name("reducer", command), command, Map.of(), context, this);
+    public void open(TaskContext task) throws IOException {
+        context = task;
+        if (!spec.followsHadoop()) {
+            start();
+        }
+    }
+
+    private void start() throws IOException {
+        final String command = spec.reducerCommand().orElseThrow();
+        final String name = commands.name("reducer", command);
+        reducer = commands.start(name, command, Map.of(), context, protocol.fromReducer(name, this));
     }
 
     @Override
-    public void reduce(ByteGroup group, ReduceOutput lines) {
+    public void reduce(ByteGroup group, ReduceOutput lines) throws IOException {
         output = lines;
+        if (reducer == null) {
+            start();
+        }
         while (group.next()) {
-            reducer.write(group.keyArray(), group.keyOffset(), group.keyLength());
-            reducer.write('\t');
-            reducer.write(group.valueArray(), group.valueOffset(), group.valueLength());
-            reducer.write('\n');
+            protocol.toReducer(group, reducer);
         }
     }
 
     @Override
     public void close(ReduceOutput lines) {
         output = lines;
-        commands.finish(reducer);
+        if (reducer != null) {
+            commands.finish(reducer);
+        }
     }
 
     @Override

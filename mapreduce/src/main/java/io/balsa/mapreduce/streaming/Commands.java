@@ -61,7 +61,7 @@ public final class Commands implements AutoCloseable {
     /** Returns the job's code with its commands, if it has any, as mapper and reducer. */
     public JobCode addTo(JobCode code) {
         return code.withCommands(() -> new CommandMapper(this, spec),
-            () -> new CommandReducer(this, spec.reducerCommand().orElseThrow()));
+            () -> new CommandReducer(this, spec));
     }
 
     /** Names the task and a command for messages. */

@@ -88,6 +88,19 @@ final class SparkMapReduceTest {
         assertSameOutputs();
     }
 
+    @Test
+    void commandsHaveHadoopsSecondarySort() throws Exception {
+        Files.writeString(directory.resolve("pairs"), "a\t9\r\nb\t1\na\t10\nb\t-2\na\t1.5\n");
+        runOnSpark(Job.named("sorted").mapperCommand("cat").combinerCommand("cat").reducerCommand("xargs")
+            .options(Map.of("mapreduce.job.reduces", "3", "stream.num.map.output.key.fields", "2",
+                "mapred.partitioner.class", "org.apache.hadoop.mapred.lib.KeyFieldBasedPartitioner",
+                "mapred.output.key.comparator.class", "org.apache.hadoop.mapred.lib.KeyFieldBasedComparator",
+                "mapred.text.key.partitioner.options", "-k1,1", "mapred.text.key.comparator.options", "-k2nr"))
+            .splitBytes(10).input(directory + "/pairs").output(directory.resolve("spark-out")));
+        assertEquals(Map.of("mr-out-0", "", "mr-out-1", "a 10 a 9 a 1.5\n", "mr-out-2", "b 1 b -2\n"),
+            Texts.contents(directory.resolve("spark-out")));
+    }
+
     /** Counts lines. */
     public static final class CountLines implements Mapper<String, Long> {
         @Override

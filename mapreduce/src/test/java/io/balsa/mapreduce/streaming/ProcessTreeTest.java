@@ -20,9 +20,7 @@ import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.cli.Main;
-import io.balsa.mapreduce.data.Tasks;
-import io.balsa.mapreduce.task.ReduceTask;
-import io.balsa.mapreduce.task.TaskControl;
+import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.task.TaskFailed;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -151,8 +149,8 @@ final class ProcessTreeTest {
     @Test
     void whenItTimesOutAndNobodyWatchesItsTask() throws Exception {
         final Job job = job("cat").reducerCommand("echo waiting >&2\n" + FAMILY).taskTimeout(2, TimeUnit.SECONDS);
-        final ReduceTask task = new ReduceTask(1, 0, 0, List.of(), job.spec());
-        assertTimedOut(assertThrows(TaskFailed.class, () -> new Tasks().runReduce(task, TaskControl.ALONE)));
+        final Throwable failure = assertThrows(JobFailedException.class, () -> MapReduce.runSequentially(job));
+        assertTimedOut(((Ending) failure.getCause()).end());
     }
 
     private void assertTimedOut(Throwable failure) throws Exception {

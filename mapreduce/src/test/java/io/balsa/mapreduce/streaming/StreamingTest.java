@@ -96,15 +96,15 @@ final class StreamingTest {
 
     @Test
     void aKeyEndsAtTheFirstTabAndAllOtherBytesPass() throws Exception {
-        assertEquals("\t\n\tno key\nb\t2\t\u00ff\nb\t1\nb\u0000\t\r \nno tab\t\nz\tlast\n",
-            output(job("cat; printf 'z\\tlast'", "cat", "b\t2\t\u00ff\nno tab\nb\u0000\t\r \n\n\tno key\nb\t1")
+        assertEquals("\t\n\tno key\nb\t2\t\u00ff\nb\t1\nb\u0000\t \nno tab\t\nz\tlast\n",
+            output(job("cat; printf 'z\\tlast'", "cat", "b\t2\t\u00ff\nno tab\nb\u0000\t \n\n\tno key\nb\t1")
                 .encoding(JobSpec.NO_ENCODING)));
     }
 
     @Test
-    void aReducerRunsWithoutPairsAndItsLastLineIsEnded() throws Exception {
-        assertEquals("0 of 2\n1 of 2\n",
-            output(job("true", "printf \"$mapreduce_task_partition of $mapreduce_job_reduces\"", "a").reduces(2)));
+    void onlyAReduceWithAKeyRunsItsReducerWhoseLastLineIsEnded() throws Exception {
+        assertEquals("2 of 3\n",
+            output(job("cat", "printf \"$mapreduce_task_partition of $mapreduce_job_reduces\"", "a").reduces(3)));
     }
 
     @Test
@@ -180,12 +180,10 @@ final class StreamingTest {
     }
 
     @Test
-    void hadoopsSettingsForKeysAreRefusedByName() throws Exception {
-        for (final String setting : List.of("stream.num.map.output.key.fields", "map.output.key.field.separator",
-            "mapreduce.partition.keycomparator.options", "mapreduce.output.textoutputformat.separator",
-            "mapreduce.job.output.key.comparator.class", "mapred.text.key.partitioner.options")) {
-            final String message =
-                assertThrows(InvalidJobException.class, job("cat", "cat", "").option(setting, "2")::spec).getMessage();
+    void hadoopsSettingsForKeysAreRefusedBesideAClassAndLeftToAJobOfClasses() throws Exception {
+        for (final String setting : List.of("stream.num.map.output.key.fields", "mapred.textoutputformat.separator")) {
+            final String message = assertThrows(InvalidJobException.class,
+                job("cat", "", "").reducer(LabWordCount.Sum.class).option(setting, "2")::spec).getMessage();
             assertTrue(message.contains(setting), message);
             assertEquals("2",
                 new WordCount().define(Map.of()).input("in").option(setting, "2").spec().options().get(setting));

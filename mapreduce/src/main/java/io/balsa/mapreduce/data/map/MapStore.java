@@ -109,7 +109,7 @@ final class MapStore implements PairStore, AutoCloseable {
     private void makeRoom(long pairLength) throws IOException {
         if (pairs.isEmpty()) {
             throw new IOException("a pair of " + pairLength + " bytes and more does not fit into a task's memory of "
-                + task.spec().taskMemory() + " bytes; give more");
+                + task.spec().taskMemory() + " bytes; give tasks more memory");
         }
         final boolean useless = combining && isCombiningUseless();
         spills.write(this::drainCombined);

@@ -1,0 +1,172 @@
+package io.balsa.mapreduce.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.JobDefinition;
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.samples.WordCount;
+import io.balsa.raft.spi.Levels;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Each option and setting of Hadoop Streaming is heeded, or refused by its name. */
+@Timeout(60)
+final class HadoopOptionsTest {
+    private static final String LIB = "org.apache.hadoop.mapred.lib.";
+
+    @TempDir
+    private Path dir;
+
+    /** Has its own number of reduces, and knows nothing of Hadoop. */
+    public static final class OwnJob implements JobDefinition {
+        @Override
+        public Job define(Map<String, String> options) {
+            return new WordCount().define(options).reduces(2);
+        }
+    }
+
+    @BeforeEach
+    void writeInput() throws IOException {
+        Files.writeString(dir.resolve("in"), "b\na\n");
+    }
+
+    private String[] words(String command, String options) {
+        return Stream.of((command + " " + options + " -input ~/in -output ~/out").split(" +"))
+            .map(word -> word.replace("~", dir.toString())).toArray(String[]::new);
+    }
+
+    private JobSpec spec(String options) {
+        final CommandLine submit = Main.commandLine().parseArgs(words("submit", options)).asCommandLineList().getLast();
+        final JobOptions job = (JobOptions) submit.getMixins().get("job");
+        try (HeldJars jars = job.holdJars()) {
+            return job.spec(1, jars);
+        }
+    }
+
+    @Test
+    void aCommandLineOfHadoopRuns() throws IOException {
+        Files.writeString(dir.resolve("more"), "c\n");
+        Files.writeString(dir.resolve("map.sh"), "cat - list\n");
+        Files.writeString(dir.resolve("words"), "d\n");
+        final Said said = Said.by(words("run", "-D mapreduce.job.name=moved -Dmapred.reduce.tasks=1 -files "
+            + "~/map.sh,~/words#list -mapper ./map.sh -combiner uniq -reducer xargs -input ~/m{o,x}re,~/in -verbose"));
+        assertEquals(0, said.status(), said.err());
+        assertTrue(said.err().contains("(moved) is done"), said.err());
+        assertEquals("a b c d d\n", Files.readString(dir.resolve("out/mr-out-0")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-mapper cat, 10", "-mapper cat -numReduceTasks 3, 3", "-mapper cat -D mapreduce.job.reduces=0, 0",
+        "-mapper cat -jobconf mapred.reduce.tasks=2 --reduces 2, 2", "-mapper cat -reducer NONE, 0",
+        "-reducer NONE --file ~/in#NONE, 10", "wc -D mapreduce.job.reduces=1, 1"})
+    void theNumberOfReducesIsHeeded(String options, int reduces) {
+        assertEquals(reduces, spec(options).reduces());
+    }
+
+    @Test
+    void settingsBecomeThoseOfTheJob() {
+        final JobSpec spec = spec("-mapper cat -D mapred.task.timeout=5000 -D mapreduce.map.maxattempts=2 "
+            + "-D mapred.min.split.size=1000000000 -D mapreduce.map.memory.mb=9 -cmdenv A=b=c --file ~/x,~/y#z");
+        assertEquals(List.of(5_000L, 2L, 1_000_000_000L),
+            List.of(spec.taskTimeoutMs(), (long) spec.maxAttempts(), spec.splitBytes()));
+        assertEquals("9", spec.options().get("mapreduce.map.memory.mb"));
+        assertEquals("b=c", spec.options().get("mr.env.A"));
+        assertEquals(Map.of("x", dir + "/x", "z", dir + "/y"), spec.files());
+        assertEquals(36_500 * 86_400_000L, spec("-mapper cat -D mapreduce.task.timeout=0").taskTimeoutMs());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-D stream.tmpdir=/tmp -D mapred.output.compress=FALSE -io text -fs local, false",
+        "-inputformat org.apache.hadoop.mapred.TextInputFormat -outputformat TextOutputFormat, false",
+        "-D stream.num.map.output.key.fields=1 -D stream.non.zero.exit.is.failure=true, false",
+        "-partitioner " + LIB + "HashPartitioner -reducer " + LIB + "IdentityReducer, false",
+        "-D stream.num.map.output.key.fields=2, true", "-D stream.non.zero.exit.is.failure=false, true",
+        "-D stream.stderr.reporter.prefix=r:, true", "-cmdenv A=b, true",
+        "-inputformat KeyValueTextInputFormat -mapper " + LIB + "IdentityMapper, true"})
+    void onlyWhatTheFormerRulesLackNeedsTheNewLevel(String options, boolean needs) {
+        assertEquals(needs ? Levels.HADOOP_RULES : Levels.PACKED_JOBS, spec("-combiner cat " + options).firstLevel());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        -D textinputformat.record.delimiter=; | textinputformat.record.delimiter=;, but a record is a line
+        -D mapred.output.compress=true | mapred.output.compress=true, but outputs are plain text
+        -D mapreduce.input.lineinputformat.linespermap=1 | linespermap=1, but maps are cut by bytes
+        -D mapreduce.map.env=A=b | with -cmdenv
+        -D mapreduce.job.reduces=many | mapreduce.job.reduces=many, which is out of range
+        -D mapreduce.job.reduces=1 --reduces 2 | mapreduce.job.reduces=1, but its number of reduces is given as 2
+        -D mapreduce.job.reduces=1 -D mapred.reduce.tasks=2 | =1 and mapred.reduce.tasks=2
+        -D mapred.task.timeout=1000 --task-timeout 2s | mapred.task.timeout=1000, but
+        -D mapred.map.max.attempts=1 --max-attempts 2 | mapred.map.max.attempts=1, but
+        -D stream.num.map.output.key.fields=0 | key.fields=0, which is out of range
+        -D stream.map.output.field.separator= | separator=, which separates no fields
+        -D stream.non.zero.exit.is.failure=no | failure=no, which is neither
+        -D mapred.output.key.comparator.class=my.Order | comparator.class=my.Order, but
+        -numReduceTasks 1 --reduces 2 | --reduces 2 contradicts -numReduceTasks 1
+        -reducer NONE -numReduceTasks 1 | the reducer NONE, but asks for 1
+        -reducer aggregate | reduces with aggregate
+        -reducer org.apache.hadoop.mapred.lib.FieldSelectionMapReduce | the class org.apache.hadoop.mapred.lib.Field
+        -mapper org.apache.hadoop.mapred.lib.IdentityMapper | IdentityMapper, which runs here only
+        -partitioner my.Parts | sets -partitioner my.Parts, but
+        -inputformat SequenceFileAsTextInputFormat | sets -inputformat SequenceFileAsTextInputFormat, but
+        -outputformat my.Format | sets -outputformat my.Format, but
+        -io typedbytes | sets -io typedbytes, but
+        -archives a.tgz#a | -archives: archives stay packed
+        -libjars a.jar | -libjars:
+        -lazyOutput | -lazyOutput:
+        -files a,,b | has an empty name
+        """)
+    void theRestIsRefusedInOneLine(String options, String text) {
+        isRefused("-combiner cat " + options, text);
+    }
+
+    @Test
+    void keyOptionsThatHadoopWouldMisreadAreRefused() {
+        final String parts = "-mapper cat -partitioner " + LIB + "KeyFieldBasedPartitioner "
+            + "-D mapred.text.key.partitioner.options=";
+        Stream.of("-k0", "-rn", "-k1,1g", "1,1").forEach(wrong -> isRefused(parts + wrong, "from '" + wrong + "' on"));
+        isRefused(parts + "-k1,2 -D map.output.key.field.separator=::", "give a separator of one byte");
+    }
+
+    @Test
+    void aSampleRefusesWhatItCannotHeedAndAUsersClassKeepsItsOptions() {
+        isRefused("wc -D mapred.output.compress=true", "mapred.output.compress");
+        isRefused("wc -D stream.num.map.output.key.fields=2", "stream.num.map.output.key.fields, but such settings");
+        isRefused("top-k -D mapreduce.job.reduces=2", "is given as 1");
+        isRefused("wc -cmdenv A=b", "has no commands");
+        final Said said = Said.by(words("run", OwnJob.class.getName() + " -D mapreduce.job.reduces=1"));
+        assertTrue(said.err().contains("gets mapreduce.job.reduces as its own options"), said.err());
+        assertTrue(Files.exists(dir.resolve("out/mr-out-1")));
+    }
+
+    @Test
+    void aTaskThatLacksMemoryNamesTheOption() {
+        final Said said = Said.by("run", "-mapper", "cat /dev/zero", "--memory", "2m", "--workers", "1",
+            "--max-attempts", "1", "-input", dir + "/in", "-output", dir + "/out");
+        assertTrue(said.err().contains("give tasks more memory with --memory"), said.err());
+    }
+
+    private void isRefused(String options, String text) {
+        final Said said = Said.by(words("run", options));
+        assertEquals(2, said.status(), said.err());
+        assertTrue(said.err().contains(text), said.err());
+        assertEquals(1, said.err().lines().count(), said.err());
+        assertFalse(Files.exists(dir.resolve("out")));
+    }
+}
