@@ -202,7 +202,7 @@ final class JobTest {
         assertEquals(0, new ProcessBuilder("bash", "-c", "echo x >$'caf\\351.txt'").directory(in.toFile()).start()
             .waitFor());
         assertTrue(assertThrows(InvalidJobException.class,
-            () -> splits(new WordCount().define(Map.of()).input(in + "/*"))).getMessage().contains("rename the file"));
+            () -> splits(new WordCount().define(Map.of()).input(in + "/*"))).getMessage().contains("a name in UTF-8"));
     }
 
     @Test
