@@ -121,8 +121,9 @@ final class ProcessTreeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sleep 600", "setsid sleep 600", "bash -c 'set -m; sleep 600 & wait'",
+        "sh -c 'sleep 600 & while :; do :; done'",
         "sh -c 'while sleep 0.5; do echo reporter:status:alive >&2; done'"})
-    void anIdleChildThatHoldsTheOutputFailsTheTask(String child) throws Exception {
+    void aSilentChildThatHoldsTheOutputFailsTheTask(String child) throws Exception {
         StreamingTest.assumeProgram("bash");
         final Job job = job(child + " & { pwd; echo $!; } >\"$list\"").taskTimeout(2, TimeUnit.SECONDS);
         final String message = assertThrows(JobFailedException.class, () -> MapReduce.run(job)).getMessage();
