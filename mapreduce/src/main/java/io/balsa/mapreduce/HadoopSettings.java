@@ -141,9 +141,10 @@ final class HadoopSettings {
         }
         final Map<String, String> variables = options.subMap(JobSpec.VARIABLE, JobSpec.VARIABLE + Character.MAX_VALUE);
         variables.forEach((option, value) -> {
-            if (option.equals(JobSpec.VARIABLE) || option.contains("=") || (option + value).indexOf(0) >= 0) {
-                throw new IllegalArgumentException("sets the variable '" + option.substring(JobSpec.VARIABLE.length())
-                    + "', which no environment can hold; give NAME=VALUE without zero bytes");
+            final String name = option.substring(JobSpec.VARIABLE.length());
+            if (!name.matches("[A-Za-z_]\\w*") || value.indexOf(0) >= 0) {
+                throw new IllegalArgumentException("sets the variable '" + name + "', which /bin/sh may drop; give a"
+                    + " name of letters, digits and _ that begins with a letter, and a value without zero bytes");
             }
         });
         if (!rules.isPlain()) {
