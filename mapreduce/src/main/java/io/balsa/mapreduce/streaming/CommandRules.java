@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.hadoop.Setting;
 
 /**
  * How a job has a command watched and judged.
@@ -23,9 +24,8 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
     static CommandRules of(JobSpec spec, boolean jobsOwn, Supplier<Optional<String>> scriptWithCrLf) {
         final boolean heeds = jobsOwn && spec.followsHadoop();
         return new CommandRules(spec.followsHadoop(), spec.taskTimeoutMs(),
-            heeds ? spec.options().getOrDefault("stream.stderr.reporter.prefix", REPORTER) : REPORTER,
-            heeds && spec.options().getOrDefault("stream.non.zero.exit.is.failure", "").strip()
-                .equalsIgnoreCase("false"),
+            heeds ? Setting.REPORTER_PREFIX.in(spec.options()).orElse(REPORTER) : REPORTER,
+            heeds && Setting.EXIT_IS_FAILURE.in(spec.options()).orElse("").strip().equalsIgnoreCase("false"),
             scriptWithCrLf);
     }
 

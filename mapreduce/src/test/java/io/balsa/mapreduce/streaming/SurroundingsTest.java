@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a command finds around it: variables, folders and side files, and what its stderr and status mean. */
 @Timeout(60)
 final class SurroundingsTest {
+    private static final String MAY_FAIL = "stream.non.zero.exit.is.failure";
+
     @TempDir
     private Path dir;
 
@@ -107,6 +110,13 @@ final class SurroundingsTest {
     }
 
     @Test
+    void aVariableThatTheShellWouldDropIsRefused() throws Exception {
+        final Job job = job("env", "a\n").variable("my.name", "x");
+        final String message = assertThrows(InvalidJobException.class, job::spec).getMessage();
+        assertTrue(message.contains("'my.name', which /bin/sh may drop"), message);
+    }
+
+    @Test
     void theTemporaryFolderIsEmptyAndGoesWithTheTask() throws Exception {
         final String said = output(job("cd \"$TMPDIR\" && ls -A && touch x && pwd", "a"));
         assertTrue(said.startsWith("/"), said);
@@ -147,6 +157,20 @@ final class SurroundingsTest {
             assertFails("the #! line of crlf.sh ends with CR LF",
                 job("./crlf.sh", "a\n").file(sideFile("crlf.sh", "#!" + interpreter + "\r\ncat\r\n")));
         }
+    }
+
+    @Test
+    void aJobMayAcceptAnyStatusOfAProgramThatHasStarted() throws Exception {
+        assertEquals("a\n", output(job("cat; exit 3", "a\n").option(MAY_FAIL, "false")));
+        assertFails("status 3", job("cat; exit 3", "a\n").option(MAY_FAIL, "true"));
+        assertFails("status 127", job("no-such-program", "a\n").option(MAY_FAIL, "false"));
+    }
+
+    @Test
+    void aJobMayChooseThePrefixOfReports() throws Exception {
+        final JobResult result = MapReduce.run(job("printf '%s\\n' '[r]counter:a,b,2' reporter:counter:a,b,1 >&2", "a")
+            .option("stream.stderr.reporter.prefix", "[r]"));
+        assertEquals(2, result.counters().get("a.b"));
     }
 
     @Test
