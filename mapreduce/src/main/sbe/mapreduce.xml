@@ -52,6 +52,7 @@
     <field name="worker" id="1" type="int64" description="drawn when the worker starts"/>
     <field name="slot" id="2" type="int32"/>
     <field name="number" id="3" type="int64" description="1, 2, 3, ... for the slot; the same number, the same task"/>
+    <field name="level" id="4" type="uint8" description="the worker's newest; absent below level 7"/>
   </sbe:message>
 
   <sbe:message name="MapDone" id="3">

@@ -26,7 +26,10 @@ public interface TaskContext {
         return false;
     }
 
-    /** Adds to a counter of the job. Names that begin with {@code mr.} are the engine's. */
+    /**
+     * Adds to a counter of the job. Names that begin with {@code mr.} are the engine's. The job fails past 65,534 names
+     * or 2 MiB of them; with a command, past 120 or its option {@code mapreduce.job.counters.max}.
+     */
     void count(String name, long amount);
 
     /** Reports progress without reading or emitting, which restarts the task's timeout. */

@@ -42,7 +42,7 @@ public final class Levels {
     public static final int BATCHES = 6;
     /** Commands of sessions whose header takes only the bytes that its numbers need. */
     public static final int SHORT_HEADERS = 6;
-    /** MapReduce jobs that follow Hadoop's rules for commands and packed files, and budgets for their counters. */
+    /** MapReduce jobs that follow Hadoop's rules for commands and packed files, and claims that name a level. */
     public static final int HADOOP_RULES = 7;
 
     private static final int NEWEST = HADOOP_RULES;

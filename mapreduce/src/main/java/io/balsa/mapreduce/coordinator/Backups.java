@@ -27,7 +27,7 @@ final class Backups {
 
     Optional<Request.ClaimBackup> find(Request.Claim claim, Jobs jobs, long nowNs) {
         for (final JobState job : jobs.byOrder().values()) {
-            if (job.isRunning() && job.submit().flags().backups()) {
+            if (job.isRunning() && job.submit().flags().backups() && job.suits(claim)) {
                 final Optional<Request.ClaimBackup> late = find(claim, job, nowNs);
                 if (late.isPresent()) {
                     return late;

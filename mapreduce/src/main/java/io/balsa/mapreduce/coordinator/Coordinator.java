@@ -28,6 +28,7 @@ import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
+import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Threads;
@@ -164,7 +165,12 @@ public final class Coordinator implements Coordination, AutoCloseable {
         switch (request) {
             case Request.Internal internal -> then.accept(new Answer.Refused("only a leading coordinator says that"));
             case Request.Submit submit -> submit(submit, then);
-            case Request.Claim claim -> claim(new ParkedClaim(claim, then, clock.nanoTime() + PARK_NS));
+            case Request.Claim claim -> {
+                status.heard(claim, clock.nanoTime());
+                claim(new ParkedClaim(claim, then, clock.nanoTime() + PARK_NS));
+            }
+            case Request.Done done -> report(done, then);
+            case Request.TaskFailed failed -> propose(failed.shortened(), then);
             case Request.Command command -> propose(command, then);
             case Request.Renew renew -> then.accept(renew(renew));
             case Request.Look look -> then.accept(look(look));
@@ -192,6 +198,33 @@ public final class Coordinator implements Coordination, AutoCloseable {
                 admission.settled(submit.job());
                 then.accept(answer);
             }));
+    }
+
+    private void report(Request.Done whole, Consumer<Answer> then) {
+        final Replica.Leadership leadership = replica.leadership();
+        if (!leadership.leads()) { // its state may lag, and cannot judge
+            then.accept(new Answer.NotLeader(leadership.leader()));
+            return;
+        }
+        final AttemptId id = whole.attempt();
+        final Request.Done done = replica.jobs().find(id.job()).map(job -> Reports.shortened(whole, job)).orElse(whole);
+        admission.admit(done, replica).ifPresentOrElse(why -> fail(id, why, then), () -> propose(done, answer -> {
+            admission.settled(id);
+            then.accept(answer);
+        }));
+    }
+
+    /**
+     * Logs a failure in place of a result, which groups of every level can do. It names no worker, so the task is tried
+     * again at once and the job ends soon.
+     */
+    private void fail(AttemptId id, String why, Consumer<Answer> then) {
+        final String task = (id.kind() == TaskKind.MAP ? "map " : "reduce ") + id.task();
+        propose(new Request.TaskFailed(id, 0, task + ": " + why), answer -> {
+            final boolean won = replica.jobs().find(id.job()).filter(job -> job.task(id).isWonBy(id)).isPresent();
+            final Answer verdict = won ? Answer.Heard.ACCEPTED : Answer.Heard.STALE; // an earlier copy may have won
+            then.accept(answer instanceof Answer.Heard ? verdict : answer);
+        });
     }
 
     /**
@@ -229,7 +262,8 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /** Nothing to hand out leaves nothing in the log: an idle worker asks several times a second. */
     private void claim(ParkedClaim parkedClaim) {
-        final Request.Claim claim = parkedClaim.claim;
+        final Request.Claim claim = replica.level() >= Levels.HADOOP_RULES ? parkedClaim.claim
+            : new Request.Claim(parkedClaim.claim.claimant(), parkedClaim.claim.number());
         final Jobs jobs = replica.jobs();
         if (endsWithJobs && jobs.haveEnded()) {
             parkedClaim.then.accept(new Answer.Nothing(0, true));
@@ -241,7 +275,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
             return;
         }
         final boolean something =
-            jobs.byOrder().values().stream().anyMatch(job -> job.next(claim.claimant().worker()).isPresent()
+            jobs.byOrder().values().stream().anyMatch(job -> job.next(claim).isPresent()
                 || job.given(claim.claimant(), claim.number()).isPresent());
         if (something) {
             replica.propose(claim, answer -> handOut(answer, parkedClaim.then));

@@ -24,13 +24,16 @@ import io.balsa.mapreduce.wire.TaskKind;
  * @param submit  what was asked for
  * @param losses  how often a map's output was lost
  * @param message why it failed, empty unless it did
+ * @param names   of the counters that were ever reported; no part of the job's value
  */
-record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ended, String message) {
+record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ended, String message,
+                CounterNames names) {
     /** Stands in a map's assignment where the worker reads the job's plan. */
     private static final Split PLANNED = new Split("", 0, 0);
 
     static JobState of(Submit submit) {
-        return new JobState(submit, Tasks.of(submit.maps()), Tasks.of(submit.reduces()), 0, Ended.RUNNING, "");
+        return new JobState(submit, Tasks.of(submit.maps()), Tasks.of(submit.reduces()), 0, Ended.RUNNING, "",
+            new CounterNames());
     }
 
     long id() {
@@ -68,9 +71,14 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
         return tasks(id.kind()).get(id.task());
     }
 
-    /** What this worker could be given now. */
-    Optional<Integer> next(long worker) {
-        return isRunning() ? tasks(phase()).next(worker) : Optional.empty();
+    /** Tells whether the worker that claims can run this job's tasks. */
+    boolean suits(Request.Claim claim) {
+        return claim.knowsHadoopRules() || !submit.spec().followsHadoop();
+    }
+
+    /** What the worker that claims could be given now. */
+    Optional<Integer> next(Request.Claim claim) {
+        return isRunning() && suits(claim) ? tasks(phase()).next(claim.claimant().worker()) : Optional.empty();
     }
 
     /** What this slot was given under this number, if that has not ended. */
@@ -87,16 +95,16 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
 
     JobState with(TaskKind kind, int number, Task task) {
         return kind == TaskKind.MAP
-            ? new JobState(submit, maps.with(number, task), reduces, losses, ended, message)
-            : new JobState(submit, maps, reduces.with(number, task), losses, ended, message);
+            ? new JobState(submit, maps.with(number, task), reduces, losses, ended, message, names)
+            : new JobState(submit, maps, reduces.with(number, task), losses, ended, message, names);
     }
 
     JobState withLoss() {
-        return new JobState(submit, maps, reduces, losses + 1, ended, message);
+        return new JobState(submit, maps, reduces, losses + 1, ended, message, names);
     }
 
     JobState ended(Ended how, String why) {
-        return new JobState(submit, maps, reduces, losses, how, why);
+        return new JobState(submit, maps, reduces, losses, how, why, names);
     }
 
     /** What a worker needs in order to run this attempt. */
@@ -130,6 +138,18 @@ record JobState(Submit submit, Tasks maps, Tasks reduces, int losses, Ended ende
     long digest() {
         return Mix.of(Mix.of(id(), Mix.of(submit.spec().bytes())), Mix.of(Mix.of(maps.digest(), reduces.digest()),
             Mix.of(Mix.of(losses, ended.code()), Mix.of(message))));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof JobState same && submit.equals(same.submit) && maps.equals(same.maps)
+            && reduces.equals(same.reduces) && losses == same.losses && ended == same.ended
+            && message.equals(same.message);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(digest());
     }
 
     /** One from each map: all are done when reduces are handed out. */

@@ -78,7 +78,7 @@ final class JobStateMachine implements StateMachine<Answer> {
             return before.get();
         }
         for (final JobState job : jobs.byOrder().values()) {
-            final Optional<Integer> next = job.next(claimant.worker());
+            final Optional<Integer> next = job.next(claim);
             if (next.isPresent()) {
                 return handOut(index, job, job.phase(), next.get(), claimant, claim.number());
             }
@@ -139,7 +139,7 @@ final class JobStateMachine implements StateMachine<Answer> {
         if (!job.isRunning() || !task.accepts(id.attempt()) || !fits(job, done)) {
             return Answer.Heard.STALE;
         }
-        jobs = jobs.with(job.with(id.kind(), id.task(), task.done(done)));
+        jobs = jobs.with(job.with(id.kind(), id.task(), task.done(done, job.names())));
         return Answer.Heard.ACCEPTED;
     }
 

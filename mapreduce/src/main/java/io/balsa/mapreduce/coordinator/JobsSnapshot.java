@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.mapreduce.Counters;
@@ -43,11 +42,16 @@ import org.pcollections.TreePVector;
  * </pre>
  * Format 2 has the same fields. It is written only while some job has a plan, which takes level 3: such a job has no
  * splits, and its plan tells the number of its maps and their runs.
+ *
+ * <p>Format 3 is written only while some job follows Hadoop's rules, which takes level 7. It has the name of a counter
+ * once for each job: a counter begins with the number of its name, in the order of first use, and only a new number is
+ * followed by the text.
  */
 final class JobsSnapshot {
     private static final int MAGIC = 0x4D524A53;
     private static final int FORMAT = 1;
     private static final int FORMAT_WITH_PLANS = 2;
+    private static final int FORMAT_WITH_NAMES_ONCE = 3;
     private static final String DAMAGED = "; it is damaged, rebuild this node from its peers";
 
     private JobsSnapshot() {
@@ -56,12 +60,13 @@ final class JobsSnapshot {
     static void write(Jobs jobs, OutputStream stream) throws IOException {
         final DataOutputStream out = new DataOutputStream(stream);
         out.writeInt(MAGIC);
-        out.writeInt(jobs.byOrder().values().stream().anyMatch(job -> job.submit().spec().plan().isPresent())
-            ? FORMAT_WITH_PLANS : FORMAT);
+        final int format = jobs.byOrder().values().stream().map(job -> job.submit().spec())
+            .mapToInt(JobsSnapshot::formatOf).max().orElse(FORMAT);
+        out.writeInt(format);
         out.writeInt(jobs.byOrder().size());
         for (final Map.Entry<Long, JobState> entry : jobs.byOrder().entrySet()) {
             out.writeLong(entry.getKey());
-            writeJob(entry.getValue(), out);
+            writeJob(entry.getValue(), new Names(format, new CounterNames()), out);
         }
         out.writeInt(jobs.claims().size());
         for (final Map.Entry<Claimant, Jobs.LastClaim> entry : jobs.claims().entrySet()) {
@@ -70,6 +75,35 @@ final class JobsSnapshot {
             out.writeLong(entry.getValue().index());
         }
         out.flush();
+    }
+
+    private static int formatOf(EncodedSpec spec) {
+        if (spec.followsHadoop()) {
+            return FORMAT_WITH_NAMES_ONCE;
+        }
+        return spec.plan().isPresent() ? FORMAT_WITH_PLANS : FORMAT;
+    }
+
+    /** Writes or reads the names of one job's counters. */
+    private record Names(int format, CounterNames known) {
+        void write(String name, DataOutputStream out) throws IOException {
+            final boolean once = format == FORMAT_WITH_NAMES_ONCE;
+            final int before = known.count();
+            if (once) {
+                out.writeInt(known.add(name));
+            }
+            if (!once || known.count() > before) {
+                writeText(name, out);
+            }
+        }
+
+        String read(DataInputStream in) throws IOException {
+            final int number = format == FORMAT_WITH_NAMES_ONCE ? in.readInt() : known.count();
+            if (number < 0 || number > known.count()) {
+                throw new IllegalArgumentException("counter " + number);
+            }
+            return known.get(number < known.count() ? number : known.add(readText(in)));
+        }
     }
 
     static Jobs read(InputStream stream) throws IOException {
@@ -87,14 +121,14 @@ final class JobsSnapshot {
             throw new IOException("the snapshot is not one of jobs; is the directory another service's?");
         }
         final int format = in.readInt();
-        if (format != FORMAT && format != FORMAT_WITH_PLANS) {
+        if (format < FORMAT || format > FORMAT_WITH_NAMES_ONCE) {
             throw new IOException("the snapshot is in format " + format + ", this version reads formats up to "
-                + FORMAT_WITH_PLANS + "; upgrade this node");
+                + FORMAT_WITH_NAMES_ONCE + "; upgrade this node");
         }
         PSortedMap<Long, JobState> jobs = TreePMap.empty();
         for (int left = in.readInt(); left > 0; left--) {
             final long order = in.readLong();
-            jobs = jobs.plus(order, readJob(in));
+            jobs = jobs.plus(order, readJob(new Names(format, new CounterNames()), in));
         }
         PSortedMap<Claimant, Jobs.LastClaim> claims = TreePMap.empty();
         for (int left = in.readInt(); left > 0; left--) {
@@ -107,7 +141,7 @@ final class JobsSnapshot {
         return new Jobs(jobs, claims);
     }
 
-    private static void writeJob(JobState job, DataOutputStream out) throws IOException {
+    private static void writeJob(JobState job, Names names, DataOutputStream out) throws IOException {
         final Submit submit = job.submit();
         out.writeLong(submit.job());
         out.writeInt(submit.reduces());
@@ -124,14 +158,14 @@ final class JobsSnapshot {
         out.writeByte(job.ended().code());
         writeText(job.message(), out);
         for (final Task map : job.maps().tasks()) {
-            writeTask(map, out);
+            writeTask(map, names, out);
         }
         for (final Task reduce : job.reduces().tasks()) {
-            writeTask(reduce, out);
+            writeTask(reduce, names, out);
         }
     }
 
-    private static JobState readJob(DataInputStream in) throws IOException {
+    private static JobState readJob(Names names, DataInputStream in) throws IOException {
         final long id = in.readLong();
         final int reduces = in.readInt();
         final int maxAttempts = in.readInt();
@@ -145,23 +179,25 @@ final class JobsSnapshot {
         final Ended ended = Ended.ofCode(in.readByte());
         final String message = readText(in);
         final Submit submit = new Submit(id, reduces, maxAttempts, flags, splits, spec);
-        final Tasks maps = readTasks(id, TaskKind.MAP, submit.maps(), in);
+        final Tasks maps = readTasks(id, TaskKind.MAP, submit.maps(), names, in);
         if (!maps.tasks().stream().flatMap(map -> map.result().stream())
             .allMatch(done -> done instanceof Request.MapDone map && map.runs().size() == submit.runsOfMap())) {
             throw new IOException("the snapshot holds a map without a run for each reduce" + DAMAGED);
         }
-        return new JobState(submit, maps, readTasks(id, TaskKind.REDUCE, reduces, in), losses, ended, message);
+        return new JobState(submit, maps, readTasks(id, TaskKind.REDUCE, reduces, names, in), losses, ended,
+            message, names.known());
     }
 
-    private static Tasks readTasks(long job, TaskKind kind, int count, DataInputStream in) throws IOException {
+    private static Tasks readTasks(long job, TaskKind kind, int count, Names names, DataInputStream in)
+        throws IOException {
         final List<Task> tasks = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            tasks.add(readTask(job, kind, i, in));
+            tasks.add(readTask(job, kind, i, names, in));
         }
         return Tasks.of(TreePVector.from(tasks));
     }
 
-    private static void writeTask(Task task, DataOutputStream out) throws IOException {
+    private static void writeTask(Task task, Names names, DataOutputStream out) throws IOException {
         out.writeInt(task.issued());
         out.writeInt(task.voided());
         out.writeInt(task.failures());
@@ -174,11 +210,12 @@ final class JobsSnapshot {
         }
         out.writeByte(task.result().isPresent() ? 1 : 0);
         if (task.result().isPresent()) {
-            writeResult(task.result().get(), out);
+            writeResult(task.result().get(), task.counters().unpack(), names, out);
         }
     }
 
-    private static Task readTask(long job, TaskKind kind, int task, DataInputStream in) throws IOException {
+    private static Task readTask(long job, TaskKind kind, int task, Names names, DataInputStream in)
+        throws IOException {
         final int issued = in.readInt();
         final int voided = in.readInt();
         final int failures = in.readInt();
@@ -188,14 +225,14 @@ final class JobsSnapshot {
             final int number = in.readInt();
             running = running.plus(new Attempt(number, readClaimant(in), in.readLong()));
         }
-        final Optional<Request.Done> result =
-            in.readByte() == 0 ? Optional.empty() : Optional.of(readResult(job, kind, task, in));
-        return new Task(issued, voided, failures, avoid, running, result);
+        final Task open = new Task(issued, voided, failures, avoid, running);
+        return in.readByte() == 0 ? open : open.done(readResult(job, kind, task, names, in), names.known());
     }
 
-    private static void writeResult(Request.Done result, DataOutputStream out) throws IOException {
+    private static void writeResult(Request.Done result, Counters counters, Names names, DataOutputStream out)
+        throws IOException {
         out.writeInt(result.attempt().attempt());
-        writeSums(result.sums(), out);
+        writeSums(result.sums(), counters, names, out);
         switch (result) {
             case Request.MapDone map -> {
                 out.writeByte(0);
@@ -217,10 +254,10 @@ final class JobsSnapshot {
         }
     }
 
-    private static Request.Done readResult(long job, TaskKind kind, int task, DataInputStream in)
+    private static Request.Done readResult(long job, TaskKind kind, int task, Names names, DataInputStream in)
         throws IOException {
         final AttemptId id = new AttemptId(job, kind, task, in.readInt());
-        final Sums sums = readSums(in);
+        final Sums sums = readSums(names, in);
         final boolean ofMap = in.readByte() == 0;
         final int count = in.readInt();
         if (ofMap) {
@@ -237,7 +274,7 @@ final class JobsSnapshot {
         return new Request.ReduceDone(id, outputs, sums);
     }
 
-    private static void writeSums(Sums sums, DataOutputStream out) throws IOException {
+    private static void writeSums(Sums sums, Counters counters, Names names, DataOutputStream out) throws IOException {
         out.writeLong(sums.recordsIn());
         out.writeLong(sums.recordsOut());
         out.writeLong(sums.skipped());
@@ -245,14 +282,14 @@ final class JobsSnapshot {
         for (final String example : sums.examples()) {
             writeText(example, out);
         }
-        out.writeInt(sums.counters().values().size());
-        for (final Map.Entry<String, Long> counter : sums.counters().values().entrySet()) {
-            writeText(counter.getKey(), out);
+        out.writeInt(counters.values().size());
+        for (final Map.Entry<String, Long> counter : counters.values().entrySet()) {
+            names.write(counter.getKey(), out);
             out.writeLong(counter.getValue());
         }
     }
 
-    private static Sums readSums(DataInputStream in) throws IOException {
+    private static Sums readSums(Names names, DataInputStream in) throws IOException {
         final long recordsIn = in.readLong();
         final long recordsOut = in.readLong();
         final long skipped = in.readLong();
@@ -262,7 +299,7 @@ final class JobsSnapshot {
         }
         final Map<String, Long> counters = new TreeMap<>();
         for (int left = in.readInt(); left > 0; left--) {
-            counters.put(readText(in), in.readLong());
+            counters.put(names.read(in), in.readLong());
         }
         return new Sums(recordsIn, recordsOut, skipped, examples, Counters.of(counters));
     }

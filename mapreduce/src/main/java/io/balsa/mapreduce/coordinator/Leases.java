@@ -113,9 +113,10 @@ final class Leases {
             if (job == null
                 || (id.attempt() <= job.task(id).issued() && job.task(id).running(id.attempt()).isEmpty())) {
                 all.remove();
-                if (job != null && job.task(id).result().filter(won -> won.attempt().equals(id)).isPresent()) {
-                    durations.compute(new Phase(id.job(), id.kind()), (same, took) ->
-                        (took == null ? new Durations(0, 0) : took).plus(nowNs - entry.getValue().startNs));
+                if (job != null && job.task(id).isWonBy(id)) {
+                    durations.compute(new Phase(id.job(), id.kind()),
+                        (same, took) -> (took == null ? new Durations(0, 0) : took)
+                            .plus(nowNs - entry.getValue().startNs));
                 }
             }
         }

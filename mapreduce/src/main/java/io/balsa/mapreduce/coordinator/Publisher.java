@@ -19,6 +19,11 @@ final class Publisher {
      * @return why it cannot be done, one line; empty when it is done, now or before
      */
     static String publish(JobState job) {
+        // Results that reach the log together were each within the limit.
+        return Reports.excess(job).orElseGet(() -> rename(job));
+    }
+
+    private static String rename(JobState job) {
         final String outDir = job.submit().spec().decode().outDir();
         try {
             Publication.publish(Path.of(outDir), job.outputs());

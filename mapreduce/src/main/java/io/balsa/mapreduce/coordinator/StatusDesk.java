@@ -6,11 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.data.Warnings;
+import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.task.MapWarning;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.Sums;
@@ -21,11 +24,20 @@ import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.spi.Levels;
 
 /** Tells how jobs are: what the state says, and the times, which are this process's own. Any thread. */
 final class StatusDesk {
+    private static final String OLDER_WORKERS = "waits for a worker that knows level " + Levels.HADOOP_RULES
+        + ", and the idle ones are older; restart them with this version";
+    /** An idle worker asks several times in this span. */
+    private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(2);
+
     private final Leases leases;
     private final Map<Long, Span> spans = new HashMap<>();
+    /** When a worker below level 7 last asked for a task, and when another one did. */
+    private volatile OptionalLong olderWorkerNs = OptionalLong.empty();
+    private volatile OptionalLong currentWorkerNs = OptionalLong.empty();
 
     /** When a job was first seen, and when it was first seen to have ended; 0 before. */
     private record Span(long beganNs, long endedNs) {
@@ -60,13 +72,34 @@ final class StatusDesk {
     private JobStatus status(JobState job, long nowNs) {
         final Span span = spans.getOrDefault(job.id(), new Span(nowNs, 0));
         final long ageMs = TimeUnit.NANOSECONDS.toMillis((span.endedNs == 0 ? nowNs : span.endedNs) - span.beganNs);
-        final Sums maps = sums(job.maps());
-        final Sums reduces = sums(job.reduces());
-        final Sums all = maps.plus(reduces);
         return new JobStatus(job.id(), job.submit().spec().decode().name(), job.ended(), "",
-            phase(job, TaskKind.MAP, maps, nowNs), phase(job, TaskKind.REDUCE, reduces, nowNs), job.losses(),
-            workers(job), ageMs, etaMs(job, ageMs), skipped(job), all.counters(), warnings(job), "", job.input())
-            .withReport(job.message());
+            phase(job, TaskKind.MAP, nowNs), phase(job, TaskKind.REDUCE, nowNs), job.losses(),
+            workers(job), ageMs, etaMs(job, ageMs), skipped(job), counters(job), warnings(job), "", job.input())
+            .withReport(lacksWorkers(job, nowNs) ? OLDER_WORKERS : job.message());
+    }
+
+    /** Only an earlier version let a job have more counters than a message holds. They would also fill the heap. */
+    private static Counters counters(JobState job) {
+        return CounterLimit.WIDEST.excess(job.names().count(), job.names().bytes()).isPresent() ? Counters.NONE
+            : PackedCounters.sum(job);
+    }
+
+    /** Notes that a worker asks for a task. */
+    void heard(Request.Claim claim, long nowNs) {
+        if (claim.knowsHadoopRules()) {
+            currentWorkerNs = OptionalLong.of(nowNs);
+        } else {
+            olderWorkerNs = OptionalLong.of(nowNs);
+        }
+    }
+
+    private boolean lacksWorkers(JobState job, long nowNs) {
+        return job.isRunning() && !job.isPublishing() && job.submit().spec().followsHadoop() && workers(job) == 0
+            && isRecent(olderWorkerNs, nowNs) && !isRecent(currentWorkerNs, nowNs);
+    }
+
+    private static boolean isRecent(OptionalLong thenNs, long nowNs) {
+        return thenNs.isPresent() && nowNs - thenNs.getAsLong() < RECENT_NS;
     }
 
     /** As if all tasks took the same time: better than nothing, and worse than it looks. */
@@ -76,15 +109,22 @@ final class StatusDesk {
         return !job.isRunning() ? 0 : done == 0 ? -1 : ageMs * left / done;
     }
 
-    private JobStatus.Phase phase(JobState job, TaskKind kind, Sums sums, long nowNs) {
+    private JobStatus.Phase phase(JobState job, TaskKind kind, long nowNs) {
         final Tasks tasks = job.tasks(kind);
         int attempts = 0;
         int failures = 0;
         long bytes = 0;
+        long recordsIn = 0;
+        long recordsOut = 0;
+        long skipped = 0;
         for (final Task task : tasks.tasks()) {
             attempts += task.issued();
             failures += task.failures();
             bytes += task.result().map(Request.Done::bytes).orElse(0L);
+            final Sums sums = task.result().map(Request.Done::sums).orElse(Sums.NONE);
+            recordsIn += sums.recordsIn();
+            recordsOut += sums.recordsOut();
+            skipped += sums.skipped();
         }
         int slowest = -1;
         long slowestNs = -1;
@@ -98,16 +138,8 @@ final class StatusDesk {
             }
         }
         return new JobStatus.Phase(tasks.count(), tasks.done(), job.isRunning() ? tasks.running().size() : 0, attempts,
-            failures, bytes, sums.recordsIn(), sums.recordsOut(), sums.skipped(), slowest,
+            failures, bytes, recordsIn, recordsOut, skipped, slowest,
             TimeUnit.NANOSECONDS.toMillis(Math.max(0, slowestNs)));
-    }
-
-    private static Sums sums(Tasks tasks) {
-        Sums sums = Sums.NONE;
-        for (final Task task : tasks.tasks()) {
-            sums = task.result().isPresent() ? sums.plus(task.result().get().sums()) : sums;
-        }
-        return sums;
     }
 
     private static List<String> skipped(JobState job) {

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Sums;
+import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import org.pcollections.PVector;
@@ -20,10 +22,17 @@ import org.pcollections.TreePVector;
  * @param failures how many attempts ended with an error
  * @param avoid    the worker on which the last one did, 0 if none
  * @param running  attempts that are not known to have ended
- * @param result   what the attempt that won has said, while it stands
+ * @param result   what the attempt that won has said, while it stands, without its counters
+ * @param counters those of the result
  */
-record Task(int issued, int voided, int failures, long avoid, PVector<Attempt> running, Optional<Request.Done> result) {
-    static final Task NEW = new Task(0, 0, 0, 0, TreePVector.empty(), Optional.empty());
+record Task(int issued, int voided, int failures, long avoid, PVector<Attempt> running, Optional<Request.Done> result,
+            PackedCounters counters) {
+    static final Task NEW = new Task(0, 0, 0, 0, TreePVector.empty());
+
+    /** Makes a task without a result. */
+    Task(int issued, int voided, int failures, long avoid, PVector<Attempt> running) {
+        this(issued, voided, failures, avoid, running, Optional.empty(), PackedCounters.NONE);
+    }
 
     boolean isDone() {
         return result.isPresent();
@@ -35,7 +44,8 @@ record Task(int issued, int voided, int failures, long avoid, PVector<Attempt> r
 
     Task handedOut(Claimant claimant, long claim) {
         final int number = issued + 1;
-        return new Task(number, voided, failures, avoid, running.plus(new Attempt(number, claimant, claim)), result);
+        return new Task(number, voided, failures, avoid, running.plus(new Attempt(number, claimant, claim)), result,
+            counters);
     }
 
     /**
@@ -46,21 +56,30 @@ record Task(int issued, int voided, int failures, long avoid, PVector<Attempt> r
         return !isDone() && attempt > voided && attempt <= issued;
     }
 
-    Task done(Request.Done won) {
-        return new Task(issued, voided, failures, avoid, TreePVector.empty(), Optional.of(won));
+    /** @param names of the job's counters, which gains those of the report */
+    Task done(Request.Done won, CounterNames names) {
+        final Sums sums = won.sums();
+        final Request.Done bare =
+            won.with(new Sums(sums.recordsIn(), sums.recordsOut(), sums.skipped(), sums.examples(), Counters.NONE));
+        return new Task(issued, voided, failures, avoid, TreePVector.empty(), Optional.of(bare),
+            PackedCounters.of(sums.counters(), names));
+    }
+
+    boolean isWonBy(AttemptId id) {
+        return result.filter(won -> won.attempt().equals(id)).isPresent();
     }
 
     Task without(int attempt) {
-        return new Task(issued, voided, failures, avoid, others(attempt), result);
+        return new Task(issued, voided, failures, avoid, others(attempt), result, counters);
     }
 
     Task failed(int attempt, long worker) {
-        return new Task(issued, voided, failures + 1, worker, others(attempt), result);
+        return new Task(issued, voided, failures + 1, worker, others(attempt), result, counters);
     }
 
     /** No attempt so far counts any more: a late report may be about the very files that are lost. */
     Task lost() {
-        return new Task(issued, issued, failures, avoid, TreePVector.empty(), Optional.empty());
+        return new Task(issued, issued, failures, avoid, TreePVector.empty());
     }
 
     Optional<Attempt> running(int attempt) {
@@ -77,10 +96,10 @@ record Task(int issued, int voided, int failures, long avoid, PVector<Attempt> r
         for (final Attempt attempt : running) {
             digest = Mix.of(digest, attempt.digest());
         }
-        return Mix.of(digest, result.map(Task::digest).orElse(0L));
+        return Mix.of(digest, result.map(this::digest).orElse(0L));
     }
 
-    private static long digest(Request.Done done) {
+    private long digest(Request.Done done) {
         long digest = done.attempt().attempt();
         switch (done) {
             case Request.MapDone map -> {
@@ -98,9 +117,9 @@ record Task(int issued, int voided, int failures, long avoid, PVector<Attempt> r
         return Mix.of(digest, digest(done.sums()));
     }
 
-    private static long digest(Sums sums) {
+    private long digest(Sums sums) {
         long digest = Mix.of(sums.recordsIn(), Mix.of(sums.recordsOut(), sums.skipped()));
-        for (final Map.Entry<String, Long> counter : sums.counters().values().entrySet()) {
+        for (final Map.Entry<String, Long> counter : counters.unpack().values().entrySet()) {
             digest = Mix.of(digest, Mix.of(Mix.of(counter.getKey()), counter.getValue()));
         }
         for (final String example : sums.examples()) {

@@ -13,12 +13,15 @@ import org.pcollections.TreePVector;
  * All maps of a job, or all its reduces. Never changes; each step makes another one, which costs the logarithm of their
  * number.
  *
- * @param idle    those that wait for a worker
- * @param running those that at least one worker has
- * @param done    how many have a result
- * @param digest  over all of them
+ * @param idle     those that wait for a worker
+ * @param running  those that at least one worker has
+ * @param done     how many have a result
+ * @param digest   over all of them
+ * @param reported the bytes of their results, as {@link Reports} weighs them
+ * @param examples how many skipped records their results show
  */
-record Tasks(PVector<Task> tasks, PSortedSet<Integer> idle, PSortedSet<Integer> running, int done, long digest) {
+record Tasks(PVector<Task> tasks, PSortedSet<Integer> idle, PSortedSet<Integer> running, int done, long digest,
+             long reported, int examples) {
     static Tasks of(int count) {
         return of(TreePVector.from(Collections.nCopies(count, Task.NEW)));
     }
@@ -36,7 +39,8 @@ record Tasks(PVector<Task> tasks, PSortedSet<Integer> idle, PSortedSet<Integer> 
             done += task.isDone() ? 1 : 0;
             digest ^= Mix.of(i, task.digest());
         }
-        return new Tasks(tasks, idle, running, done, digest);
+        return new Tasks(tasks, idle, running, done, digest, tasks.stream().mapToLong(Reports::bytes).sum(),
+            tasks.stream().mapToInt(Reports::examples).sum());
     }
 
     int count() {
@@ -77,6 +81,8 @@ record Tasks(PVector<Task> tasks, PSortedSet<Integer> idle, PSortedSet<Integer> 
             waits ? idle.plus(number) : idle.minus((Object) number),
             task.isRunning() ? running.plus(number) : running.minus((Object) number),
             done + (task.isDone() ? 1 : 0) - (before.isDone() ? 1 : 0),
-            digest ^ Mix.of(number, before.digest()) ^ Mix.of(number, task.digest()));
+            digest ^ Mix.of(number, before.digest()) ^ Mix.of(number, task.digest()),
+            reported + Reports.bytes(task) - Reports.bytes(before),
+            examples + Reports.examples(task) - Reports.examples(before));
     }
 }

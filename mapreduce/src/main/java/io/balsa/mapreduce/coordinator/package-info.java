@@ -22,6 +22,9 @@
  * pause of the leader extends all leases.
  * <li>The leader refuses jobs that would fill its heap ({@code Admission}), and proposes to forget ended ones. The
  * state machine cannot decide either, since heaps differ.
+ * <li>The leader also weighs each result ({@code Reports}), and logs a failure in place of one that has no room. That
+ * needs no new entry, so it guards groups of every level and jobs of every version.
+ * <li>From level 7 on a logged claim has its worker's level, so all replicas pass over the same jobs for it.
  * <li>Every request is idempotent, so there are no sessions. Submitters draw job ids, slots number their claims, and
  * reports name their attempt. A late copy of a claim gets no task, since no worker would run it.
  * <li>A claim without a task waits at the leader, so reduces start as soon as the last map ends.

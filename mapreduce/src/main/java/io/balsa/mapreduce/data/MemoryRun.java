@@ -33,6 +33,7 @@ import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.data.scope.TaskScope;
 import io.balsa.mapreduce.data.segment.MemorySegments;
 import io.balsa.mapreduce.data.segment.SegmentMerge;
+import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
@@ -181,7 +182,7 @@ public final class MemoryRun {
     }
 
     private JobResult result(List<Tabulation> tabulations, MemoryLines[] lines, OutputStream output)
-        throws IOException {
+        throws IOException, JobFailedException {
         Counters counters = Counters.NONE;
         long recordsIn = 0;
         long recordsOut = 0;
@@ -196,6 +197,9 @@ public final class MemoryRun {
         }
         for (final MemoryLines part : lines) {
             counters = counters.plus(part.counters());
+        }
+        CounterLimit.of(spec).require(counters);
+        for (final MemoryLines part : lines) {
             part.writeTo(output);
         }
         final List<String> warnings = Warnings.some(byFile);

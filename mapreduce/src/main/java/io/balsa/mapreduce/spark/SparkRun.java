@@ -17,6 +17,7 @@ import io.balsa.mapreduce.data.Publication;
 import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.Split;
@@ -51,12 +52,14 @@ final class SparkRun {
 
     JobResult run() throws JobFailedException, InterruptedException {
         try {
+            final CounterLimit limit = CounterLimit.of(spec);
             final Bundle bundle = sendFiles();
             final InputPlan plan = InputPlan.of(spec, kept, storage);
             Publication.requireNoneBeyond(out, spec.reduces() == 0 ? plan.maps().size() : spec.reduces());
             try (Staging staging = stage()) {
                 final TaskReport all =
                     runTasks(new SentJob(jobId, plan.spec().encode(), bundle, storage), maps(plan, staging));
+                limit.require(all.counters());
                 publish(staging, all);
                 return result(plan, all);
             }

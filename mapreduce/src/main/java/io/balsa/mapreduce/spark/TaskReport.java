@@ -31,13 +31,14 @@ record TaskReport(List<OutputFile> outputs, Counters counters, long recordsIn, l
     static TaskReport sum(List<TaskReport> reports) {
         final List<OutputFile> outputs = new ArrayList<>();
         final Map<String, String> warnings = new TreeMap<>();
-        Counters counters = Counters.NONE;
+        final Map<String, Long> counters = new TreeMap<>();
         for (final TaskReport report : reports) {
             outputs.addAll(report.outputs);
             report.warnings.forEach(warnings::putIfAbsent);
-            counters = counters.plus(report.counters);
+            report.counters.values().forEach((name, amount) -> counters.merge(name, amount, Long::sum));
         }
-        return new TaskReport(outputs, counters, reports.stream().mapToLong(TaskReport::recordsIn).sum(),
+        return new TaskReport(outputs, Counters.of(counters),
+            reports.stream().mapToLong(TaskReport::recordsIn).sum(),
             reports.stream().mapToLong(TaskReport::recordsOut).sum(), warnings);
     }
 

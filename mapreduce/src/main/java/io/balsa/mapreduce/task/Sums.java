@@ -2,7 +2,6 @@ package io.balsa.mapreduce.task;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import io.balsa.mapreduce.Counters;
 
@@ -35,10 +34,5 @@ public record Sums(long recordsIn, long recordsOut, long skipped, List<String> e
     /** Returns the text of the warning that an example stands for; empty if it is a skipped record. */
     public static Optional<String> warningOf(String example) {
         return example.startsWith(WARNING) ? Optional.of(example.substring(WARNING.length())) : Optional.empty();
-    }
-
-    public Sums plus(Sums other) {
-        return new Sums(recordsIn + other.recordsIn, recordsOut + other.recordsOut, skipped + other.skipped,
-            Stream.concat(examples.stream(), other.examples.stream()).toList(), counters.plus(other.counters));
     }
 }

@@ -20,6 +20,8 @@ import io.balsa.mapreduce.task.InputSize;
  */
 public final class EncodedSpec {
     static final byte PLANNED = 100;
+    /** The version of a specification that {@link JobSpec#followsHadoop}. */
+    static final byte HADOOP_RULES = 3;
     private static final int PLAN_LENGTH = 30;
 
     private final byte[] bytes;
@@ -60,6 +62,11 @@ public final class EncodedSpec {
     /** Tells whether each map writes one indexed file for all reduces. */
     public boolean isIndexed() {
         return plan.isPresent() && plan.get().indexed();
+    }
+
+    /** Tells by the specification's version alone whether the job needs coordinators and workers of level 7. */
+    public boolean followsHadoop() {
+        return plan.isPresent() && bytes.length > PLAN_LENGTH && bytes[PLAN_LENGTH] == HADOOP_RULES;
     }
 
     /** Not to be changed. */

@@ -14,6 +14,7 @@ import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.Publication;
 import io.balsa.mapreduce.data.SubmittedFolder;
+import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.InputPlan;
 
@@ -116,8 +117,13 @@ public final class JobClient {
      * @throws InterruptedException when the calling thread was interrupted; the job goes on
      */
     public JobStatus await(long job, Consumer<JobStatus> watch) throws InterruptedException {
+        boolean warned = false;
         while (true) {
             final JobStatus status = look(job);
+            if (!warned && status.ended() == Ended.RUNNING && !status.message().isEmpty()) {
+                warned = true;
+                Warnings.log(List.of("job " + status.name() + " " + status.message()));
+            }
             watch.accept(status);
             if (status.ended() != Ended.RUNNING) {
                 return status;

@@ -34,7 +34,7 @@ record Layout(int block, List<Layout> groups, int data) {
         return switch (templateId) {
             case SubmitDecoder.TEMPLATE_ID ->
                 layout(SubmitDecoder.BLOCK_LENGTH, 1, layout(SubmitDecoder.SplitsDecoder.sbeBlockLength(), 1));
-            case ClaimDecoder.TEMPLATE_ID -> layout(ClaimDecoder.BLOCK_LENGTH, NO_DATA);
+            case ClaimDecoder.TEMPLATE_ID -> layout(ClaimDecoder.levelEncodingOffset(), NO_DATA);
             case ClaimBackupDecoder.TEMPLATE_ID -> layout(ClaimBackupDecoder.BLOCK_LENGTH, NO_DATA);
             case MapDoneDecoder.TEMPLATE_ID -> layout(MapDoneDecoder.BLOCK_LENGTH, NO_DATA,
                 layout(MapDoneDecoder.RunsDecoder.sbeBlockLength(), NO_DATA), COUNTER, TEXT);

@@ -2,17 +2,17 @@ package io.balsa.mapreduce.wire;
 
 import io.balsa.raft.spi.Levels;
 
-/** Names the refusals by which a client learns that a group takes only jobs in the formats below level 3. */
+/** Names the refusals by which a client learns that a group takes only jobs in the formats of lower levels. */
 public enum LowLevel {
     /** The group is new, and rises by itself. */
     RISING("the coordinators are below level " + Levels.PACKED_JOBS + " until all their founders have met; start "
         + "them all, and if they stay there run 'mr member upgrade'"),
     /** The group waits for its operator. */
     STAYING("the coordinators are below level " + Levels.PACKED_JOBS + "; upgrade their programs, then run 'mr member "
-        + "upgrade'");
-
-    /** How coordinators that know no level 3 begin their refusal. */
-    private static final String UNKNOWN_FORMAT = "a job is written in version " + EncodedSpec.PLANNED + ",";
+        + "upgrade'"),
+    /** The group takes no job that follows Hadoop's rules. A new group rises past such levels in one step. */
+    FORMER_RULES("the coordinators are below level " + Levels.HADOOP_RULES + "; upgrade their programs and the "
+        + "workers, then run 'mr member upgrade'");
 
     private final String message;
 
@@ -26,7 +26,15 @@ public enum LowLevel {
     }
 
     boolean isSaidBy(Answer answer) {
-        return answer instanceof Answer.Refused(String why)
-            && (why.equals(message) || this == STAYING && why.startsWith(UNKNOWN_FORMAT));
+        return answer instanceof Answer.Refused(String why) && (why.equals(message) || switch (this) {
+            case RISING -> false;
+            case STAYING -> namesUnknown(EncodedSpec.PLANNED, why);
+            case FORMER_RULES -> namesUnknown(EncodedSpec.HADOOP_RULES, why);
+        });
+    }
+
+    /** Coordinators that do not know the level at all refuse the version of the job. */
+    private static boolean namesUnknown(int version, String why) {
+        return why.startsWith("a job is written in version " + version + ",");
     }
 }

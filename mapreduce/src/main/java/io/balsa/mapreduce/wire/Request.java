@@ -7,6 +7,7 @@ import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.Sums;
+import io.balsa.raft.spi.Levels;
 
 /** What a coordinator is told and asked. All of it may be said twice. See mapreduce.xml. */
 public sealed interface Request {
@@ -44,8 +45,20 @@ public sealed interface Request {
      *
      * @param number from 1, counted by the slot whenever it was given something; asked again under the same number it
      *               gets the same task, and {@link Answer.Heard#STALE} once that has ended
+     * @param level  the newest that the worker knows; {@link #UNSAID} from a worker or in a log below level 7
      */
-    record Claim(Claimant claimant, long number) implements Command {
+    record Claim(Claimant claimant, long number, int level) implements Command {
+        public static final int UNSAID = 0;
+
+        /** Makes a claim as workers below level 7 do. */
+        public Claim(Claimant claimant, long number) {
+            this(claimant, number, UNSAID);
+        }
+
+        /** Tells whether the worker may get tasks of jobs that {@link EncodedSpec#followsHadoop}. */
+        public boolean knowsHadoopRules() {
+            return level >= Levels.HADOOP_RULES;
+        }
     }
 
     /** The leader hands a task out a second time, to a slot that found nothing else to do. */
@@ -60,6 +73,14 @@ public sealed interface Request {
 
         /** Written, as found in the files' lengths. */
         long bytes();
+
+        /** Returns this report with other sums. */
+        default Done with(Sums other) {
+            return switch (this) {
+                case MapDone map -> new MapDone(attempt(), map.runs(), other);
+                case ReduceDone reduce -> new ReduceDone(attempt(), reduce.outputs(), other);
+            };
+        }
     }
 
     /** A map is done; one indexed run, or one run for each reduce. */
@@ -85,6 +106,14 @@ public sealed interface Request {
 
     /** An attempt ended with an error, told in one line. */
     record TaskFailed(AttemptId attempt, long worker, String message) implements Command {
+        /** Holds the longest trace, and the lines around it. */
+        private static final int LONGEST = 32 << 10;
+
+        /** Returns this with a message of a length that a job may keep. */
+        public TaskFailed shortened() {
+            return message.length() <= LONGEST ? this
+                : new TaskFailed(attempt, worker, message.substring(0, LONGEST - 3) + "...");
+        }
     }
 
     /** A reduce could not read what this attempt of a map wrote. */

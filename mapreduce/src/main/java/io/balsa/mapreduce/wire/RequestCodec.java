@@ -11,6 +11,7 @@ import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.Sums;
 import io.balsa.mapreduce.wire.Request.Claimant;
+import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,9 +31,7 @@ public final class RequestCodec {
         final MessageHeaderEncoder header = new MessageHeaderEncoder();
         final int length = switch (request) {
             case Request.Submit submit -> submit(submit, buffer, header);
-            case Request.Claim claim -> new ClaimEncoder().wrapAndApplyHeader(buffer, 0, header)
-                .worker(claim.claimant().worker()).slot(claim.claimant().slot()).number(claim.number())
-                .encodedLength();
+            case Request.Claim claim -> claim(claim, buffer, header);
             case Request.ClaimBackup backup -> new ClaimBackupEncoder().wrapAndApplyHeader(buffer, 0, header)
                 .worker(backup.claimant().worker()).slot(backup.claimant().slot()).number(backup.number())
                 .job(backup.job()).task(backup.task()).kind(backup.kind().encoded()).encodedLength();
@@ -55,6 +54,15 @@ public final class RequestCodec {
         return Bytes.copy(buffer, header.encodedLength() + length);
     }
 
+    /** Tells whether a report can be written, and is short enough for an entry of a coordinator's log. */
+    public static boolean fitsLog(Request.Done report) {
+        try {
+            return encode(report).length <= RaftLog.MAX_COMMAND_BYTES;
+        } catch (IllegalArgumentException | IllegalStateException tooLong) {
+            return false;
+        }
+    }
+
     public static Request decode(byte[] message) {
         return decode(new UnsafeBuffer(message), 0);
     }
@@ -75,7 +83,8 @@ public final class RequestCodec {
             case SubmitDecoder.TEMPLATE_ID -> submit(new SubmitDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ClaimDecoder.TEMPLATE_ID -> {
                 final ClaimDecoder claim = new ClaimDecoder().wrapAndApplyHeader(buffer, offset, header);
-                yield new Request.Claim(new Claimant(claim.worker(), claim.slot()), claim.number());
+                yield new Request.Claim(new Claimant(claim.worker(), claim.slot()), claim.number(),
+                    header.blockLength() > ClaimDecoder.levelEncodingOffset() ? claim.level() : Request.Claim.UNSAID);
             }
             case ClaimBackupDecoder.TEMPLATE_ID -> {
                 final ClaimBackupDecoder claim = new ClaimBackupDecoder().wrapAndApplyHeader(buffer, offset, header);
@@ -141,6 +150,16 @@ public final class RequestCodec {
         final byte[] spec = new byte[submit.specLength()];
         submit.getSpec(spec, 0, spec.length);
         return new Request.Submit(job, reduces, maxAttempts, flags, splits, new EncodedSpec(spec));
+    }
+
+    /** Earlier versions pass over the end of a longer block, and a claim without a level keeps their bytes. */
+    private static int claim(Request.Claim claim, ExpandableArrayBuffer buffer, MessageHeaderEncoder header) {
+        new ClaimEncoder().wrapAndApplyHeader(buffer, 0, header).worker(claim.claimant().worker())
+            .slot(claim.claimant().slot()).number(claim.number()).level((short) claim.level());
+        final int length =
+            claim.level() == Request.Claim.UNSAID ? ClaimEncoder.levelEncodingOffset() : ClaimEncoder.BLOCK_LENGTH;
+        header.blockLength(length);
+        return length;
     }
 
     private static int mapDone(Request.MapDone done, ExpandableArrayBuffer buffer, MessageHeaderEncoder header) {

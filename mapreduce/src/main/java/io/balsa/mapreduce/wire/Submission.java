@@ -70,11 +70,22 @@ final class Submission {
             return;
         }
         final JobSpec frozen = FrozenFiles.freeze(spec, id);
-        final Request planned = submit(List.of(), EncodedSpec.of(withFirstInput(frozen), store(service)));
-        final Answer answer = askWhileRising(planned, need.isEmpty() && BRIEFLY.compareTo(patience) < 0 ? BRIEFLY
-            : patience);
+        final StoredPlan stored = store(service);
+        final Duration longest = need.isEmpty() && BRIEFLY.compareTo(patience) < 0 ? BRIEFLY : patience;
+        final Answer first = askWhileRising(planned(frozen, stored), longest);
+        final boolean formerRules = LowLevel.FORMER_RULES.isSaidBy(first);
+        final String below = LowLevel.FORMER_RULES.refusal().message();
+        if (formerRules) {
+            requireNo(spec.needOfHadoopRules(), below);
+        }
+        final Answer answer =
+            formerRules ? askWhileRising(planned(frozen.withoutHadoopRules(), stored), longest) : first;
         if (!LowLevel.RISING.isSaidBy(answer) && !LowLevel.STAYING.isSaidBy(answer)) {
             requireAccepted(answer);
+            if (formerRules) {
+                Warnings.log(List.of("job " + spec.name() + " runs by the former rules, so its output may differ from "
+                    + "Hadoop's, since " + below));
+            }
             return;
         }
         final Answer.Refused low = (LowLevel.RISING.isSaidBy(answer) ? LowLevel.RISING : LowLevel.STAYING).refusal();
@@ -89,14 +100,23 @@ final class Submission {
         }
     }
 
-    /** @param why a clause that says why the job has no plan, and what to do */
-    private void sendListed(JobSpec job, String need, String why) {
+    private Request planned(JobSpec job, StoredPlan stored) {
+        return submit(List.of(), EncodedSpec.of(withFirstInput(job), stored));
+    }
+
+    private void requireNo(String need, String why) {
         if (!need.isEmpty()) {
             throw new InvalidJobException("job " + spec.name() + " " + need + ", but " + why);
         }
+    }
+
+    /** @param why a clause that says why the job has no plan, and what to do */
+    private void sendListed(JobSpec job, String need, String why) {
+        requireNo(need, why);
         final List<Split> splits = plan.splits();
         final Request.Submit listed = submit(splits.stream().map(Split::withoutStamp).toList(),
-            EncodedSpec.of(job.withMarksInWords(false).withCopies(HeldJars.originalsOf(job.jars()), Map.of())));
+            EncodedSpec.of(job.withoutHadoopRules().withMarksInWords(false)
+                .withCopies(HeldJars.originalsOf(job.jars()), Map.of())));
         if (listed.spec().bytes().length > MOST_BYTES || RequestCodec.encode(listed).length > MOST_BYTES) {
             throw new InvalidJobException("job " + spec.name() + " " + tooMany(splits) + ", but " + why);
         }
@@ -106,6 +126,9 @@ final class Submission {
 
     /** Returns a clause that says why the job cannot run below level 3; empty if it may. */
     private String needOfLevelThree(List<Split> splits) {
+        if (!spec.needOfHadoopRules().isEmpty()) {
+            return spec.needOfHadoopRules();
+        }
         if (spec.firstLevel() >= Levels.PACKED_JOBS) {
             return "has commands, side files or no reduces";
         }

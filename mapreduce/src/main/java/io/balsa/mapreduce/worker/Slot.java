@@ -27,7 +27,9 @@ import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
+import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.spi.Levels;
 
 /** Takes one task after the other, on a thread of its own. */
 final class Slot {
@@ -55,7 +57,7 @@ final class Slot {
     boolean run() throws InterruptedException {
         boolean own = true;
         while (own && worker.takesTasks()) {
-            switch (ask(new Request.Claim(claimant, number))) {
+            switch (ask(new Request.Claim(claimant, number, Levels.newest()))) {
                 case Answer.RunMap map -> {
                     number++;
                     final JobSpec spec = map.spec().decode();
@@ -101,7 +103,7 @@ final class Slot {
                 return false;
             }
             if (report.isPresent()) {
-                report(report.get(), control.spec());
+                report(report.get(), control);
             }
             return true;
         } finally {
@@ -109,9 +111,16 @@ final class Slot {
         }
     }
 
-    private void report(Request.Command report, JobSpec spec) throws InterruptedException {
+    /** A result that no log takes fails its task, which would otherwise run again for ever. */
+    private void report(Request.Command report, RunningTask task) throws InterruptedException {
+        if (report instanceof Request.Done done && worker.isRemote() && !RequestCodec.fitsLog(done)) {
+            removeFiles(report, task.spec());
+            report(new Request.TaskFailed(task.id(), claimant.worker(), task.name()
+                + ": its report is too long for the coordinator; give it fewer counters or named outputs"), task);
+            return;
+        }
         if (ask(report) == Answer.Heard.STALE) {
-            removeFiles(report, spec);
+            removeFiles(report, task.spec());
         }
         if (report instanceof Request.TaskFailed) {
             Thread.sleep(PAUSE_AFTER_FAILURE_MS);
@@ -151,7 +160,7 @@ final class Slot {
             case TaskException ended -> oneLine(ended.getMessage());
             default -> oneLine(control.name() + ": " + e) + "\n" + Trace.of(e);
         });
-        return Optional.of(new Request.TaskFailed(control.id(), claimant.worker(), report.strip()));
+        return Optional.of(new Request.TaskFailed(control.id(), claimant.worker(), report.strip()).shortened());
     }
 
     private static String oneLine(String message) {

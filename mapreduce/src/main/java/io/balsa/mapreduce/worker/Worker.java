@@ -330,6 +330,11 @@ public final class Worker implements AutoCloseable {
         });
     }
 
+    /** Tells whether its requests travel as messages. */
+    boolean isRemote() {
+        return !coordination.patience().isZero();
+    }
+
     TaskRunner tasks() {
         return tasks;
     }

@@ -137,6 +137,15 @@ final class SparkMapReduceTest {
     }
 
     @Test
+    void theCommandsOfAJobShareHadoopsLimitOfCounters() throws Exception {
+        final Job job = Job.named("counts").input(directory + "/texts/*").output(directory.resolve("spark-out"))
+            .mapperCommand("seq -f reporter:counter:$mapreduce_task_partition,%g,1 61 >&2").reducerCommand("cat");
+        final String told = assertThrows(JobFailedException.class, () -> runOnSpark(job)).getMessage();
+        assertTrue(told.startsWith("the job has more than 120 counters"), told);
+        assertTrue(Texts.allFiles(directory.resolve("spark-out")).isEmpty());
+    }
+
+    @Test
     void aFileOfManySplitsIsWarnedOfOnce() throws Exception {
         Files.writeString(directory.resolve("texts/latin"), "\u00e9\n".repeat(20_000), StandardCharsets.ISO_8859_1);
         final JobResult local = MapReduce.run(job("wc", "local").splitBytes(1 << 14));

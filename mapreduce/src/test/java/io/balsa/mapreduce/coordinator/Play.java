@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.data.StoredPlan;
+import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
@@ -46,10 +48,26 @@ final class Play {
         return new Request.Submit(job, reduces, 3, flags, splits, EncodedSpec.of(spec(reduces, flags.fixedLease())));
     }
 
+    static Request.Submit planned(long job, int maps, JobSpec spec) {
+        return new Request.Submit(job, spec.reduces(), 3, RENEWED, List.of(),
+            EncodedSpec.of(spec, new StoredPlan(maps, 1000, 0, true, new InputSize(maps, maps))));
+    }
+
+    /** Returns a job of one reduce whose mapper is a command, as fcb8a450 describes it. */
+    static JobSpec commands(Map<String, String> options) {
+        final TreeMap<String, String> all = new TreeMap<>(options);
+        all.put("mr.command.mapper", "cat");
+        return spec(1, false, all);
+    }
+
     static JobSpec spec(int reduces, boolean lab) {
+        return spec(reduces, lab, Map.of());
+    }
+
+    private static JobSpec spec(int reduces, boolean lab, Map<String, String> options) {
         return new JobSpec("play", new JobSpec.JobClasses("M", "R", Optional.empty(), Optional.empty(), "K", "V"),
             List.of(), InputFormat.WHOLE_FILES, List.of("/in/*"), reduces, "/out", "/work", 1 << 20, 1 << 20, lab,
-            false, 0, 3, 600_000, false, new TreeMap<>());
+            false, 0, 3, 600_000, false, new TreeMap<>(options));
     }
 
     Answer hears(Request.Command command) {

@@ -2,6 +2,7 @@ package io.balsa.mapreduce.coordinator;
 
 import static io.balsa.mapreduce.coordinator.Play.JOB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.logging.Logger;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
@@ -31,6 +33,7 @@ import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.data.SubmittedFolder;
+import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.InputSize;
 import io.balsa.mapreduce.task.JobFiles;
@@ -40,6 +43,7 @@ import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
+import io.balsa.mapreduce.wire.EncodedSpec;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
@@ -280,6 +284,92 @@ final class SubmissionTest {
         assertTrue(group.jobs().find(JOB).orElseThrow().submit().spec().isIndexed());
     }
 
+    /** Submits a job of a command, and returns the warnings. */
+    private List<String> submitCommand(long id, String need, Function<Request, Answer> service) {
+        final JobSpec spec =
+            Job.named("cat").mapperCommand("cat").reducerCommand("cat").input(dir + "/in").output(dir.resolve("out"))
+                .spec().withHadoopRules(need);
+        final List<String> warnings = new ArrayList<>();
+        final Logger logger = Logger.getLogger(Warnings.class.getName());
+        logger.setFilter(said -> !warnings.add(said.getMessage()));
+        try {
+            client(service, Duration.ofSeconds(30)).submit(id, spec);
+        } finally {
+            logger.setFilter(null);
+        }
+        return warnings;
+    }
+
+    private boolean followsHadoop(long id) {
+        final EncodedSpec stored = group.jobs().find(id).orElseThrow().submit().spec();
+        assertEquals(stored.decode().followsHadoop(), stored.followsHadoop());
+        return stored.followsHadoop();
+    }
+
+    private void assertFormerRules(Function<Request, Answer> service) throws IOException {
+        final String refusal =
+            assertThrows(InvalidJobException.class, () -> submitCommand(1, "has key fields", service)).getMessage();
+        assertEquals("job cat has key fields, but the coordinators are below level 7; upgrade their programs and the "
+            + "workers, then run 'mr member upgrade'", refusal);
+        assertEquals(Jobs.NONE, group.jobs());
+        assertEquals(List.of(), Texts.allFiles(dir.resolve("out")));
+
+        final List<String> warnings = submitCommand(2, "", service);
+        assertTrue(warnings.size() == 1 && warnings.getFirst().contains("mr member upgrade"), warnings::toString);
+        assertFalse(followsHadoop(2));
+    }
+
+    @Test
+    void levelSixTakesAJobUnderTheFormerRulesUnlessItNeedsHadoops() throws IOException {
+        group.level = Levels.HADOOP_RULES - 1;
+        assertFormerRules(this::ask);
+        group.level = Levels.HADOOP_RULES;
+        assertEquals(List.of(), submitCommand(3, "has key fields", this::ask));
+        assertTrue(followsHadoop(3));
+    }
+
+    @Test
+    void soDoesACoordinatorThatKnowsNoLevelSeven() throws IOException {
+        assertFormerRules(request -> request instanceof Request.Submit submit && submit.spec().followsHadoop()
+            ? new Answer.Refused("a job is written in version 3, this program reads up to 2; use the same program "
+                + "everywhere")
+            : ask(request));
+    }
+
+    @Test
+    void aJobOfCommandsWaitsForANewGroupAndKeepsHadoopsRules() {
+        final AtomicInteger asked = new AtomicInteger();
+        assertEquals(List.of(), submitCommand(JOB, "", request -> {
+            group.level = asked.incrementAndGet() < 4 ? Levels.FIRST : Levels.HADOOP_RULES;
+            return ask(request);
+        }));
+        assertTrue(followsHadoop(JOB));
+    }
+
+    @Test
+    void belowLevelThreeNoJobFollowsHadoopsRules() {
+        group.level = Levels.MEMBERS;
+        final JobClient client = client(this::ask, Duration.ofSeconds(30));
+        client.submit(1, job(1).spec().withHadoopRules(""));
+        assertFalse(followsHadoop(1));
+        final String message = assertThrows(InvalidJobException.class,
+            () -> client.submit(2, job(1).spec().withHadoopRules("reads LZ4"))).getMessage();
+        assertTrue(message.contains("reads LZ4, but the coordinators are below level 3"), message);
+        assertInstanceOf(Answer.Refused.class, ask(new Request.Submit(3, 1, 1, Play.RENEWED, List.of(),
+            EncodedSpec.of(Play.spec(1, false).withHadoopRules("")))));
+    }
+
+    @Test
+    void aClaimIsLoggedWithItsLevelOnlyFromLevelSevenOn() {
+        submit(JOB, job(1));
+        for (final int level : List.of(Levels.HADOOP_RULES - 1, Levels.HADOOP_RULES)) {
+            group.level = level;
+            ask(new Request.Claim(Play.worker(1), level, Levels.HADOOP_RULES));
+            assertEquals(level == Levels.HADOOP_RULES ? level : Request.Claim.UNSAID,
+                ((Request.Claim) group.last).level());
+        }
+    }
+
     @Test
     void inputsThatAShellHasExpandedStayOutOfTheLog() {
         final Job job = job(1);
@@ -295,9 +385,11 @@ final class SubmissionTest {
         private final List<Runnable> held = new ArrayList<>();
         private volatile int level = Levels.PACKED_JOBS;
         private volatile boolean holds;
+        private volatile Request.Command last;
 
         @Override
         public void propose(Request.Command command, Consumer<Answer> then) {
+            last = command;
             if (holds) {
                 held.add(() -> replica.propose(command, then));
             } else {

@@ -5,11 +5,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.task.TaskAborted;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskFailed;
@@ -32,7 +34,9 @@ public final class TaskScope implements TaskContext {
     private final String name;
     private final JobSpec spec;
     private final TaskControl control;
+    private final CounterLimit limit;
     private final Map<String, long[]> counts = new HashMap<>();
+    private long nameBytes;
     private long steps;
 
     /** @param name of the task, for messages */
@@ -40,6 +44,7 @@ public final class TaskScope implements TaskContext {
         this.name = name;
         this.spec = spec;
         this.control = control;
+        limit = CounterLimit.of(spec);
         control.watch(() -> (long) STEPS.getOpaque(this));
     }
 
@@ -72,7 +77,22 @@ public final class TaskScope implements TaskContext {
 
     @Override
     public void count(String counter, long amount) {
-        counts.computeIfAbsent(counter, added -> new long[1])[0] += amount;
+        final long[] count = counts.get(counter);
+        if (count != null) {
+            count[0] += amount;
+            return;
+        }
+        requireWithinLimit();
+        counts.put(counter, new long[] {amount}); // one too many stays, so the job fails even if its code catches this
+        nameBytes += CounterLimit.lengthOf(counter);
+        requireWithinLimit();
+    }
+
+    private void requireWithinLimit() {
+        final Optional<String> excess = limit.excess(counts.size(), nameBytes);
+        if (excess.isPresent()) {
+            throw new Ending(failed(excess.get(), null));
+        }
     }
 
     public Counters counters() {

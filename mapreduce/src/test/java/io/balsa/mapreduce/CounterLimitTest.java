@@ -1,0 +1,90 @@
+package io.balsa.mapreduce;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The counters of a job are limited in every way to run it in this process. */
+@Timeout(60)
+final class CounterLimitTest {
+    private static final String SETTING = "mapreduce.job.counters.max";
+
+    @TempDir
+    private Path dir;
+
+    /** Uses as many counters as its option says, which begin with the line. */
+    public static final class Counts implements Mapper<String, Long> {
+        @Override
+        public void map(InputRecord record, MapOutput<String, Long> output) {
+            for (int i = Integer.parseInt(output.option("each", "")); i > 0; i--) {
+                output.count(record.text() + output.option("pad", "") + i, 1);
+            }
+        }
+    }
+
+    @BeforeEach
+    void writeInput() throws IOException {
+        Files.writeString(Files.createDirectory(dir.resolve("in")).resolve("a"), "a\n");
+        Files.writeString(dir.resolve("in/b"), "b\n");
+    }
+
+    private Job job() {
+        return Job.named("counts").input(dir + "/in").reduces(1).maxAttempts(1).output(dir.resolve("out"));
+    }
+
+    private Job classes(int each) {
+        return job().mapper(Counts.class).combiner(LongSum.class).reducer(SumReducer.class).values(LongCodec.class)
+            .option("each", "" + each);
+    }
+
+    private Job commands(int each) {
+        return job().mapperCommand("read g; seq -f reporter:counter:$g,%g,1 " + each + " >&2").reducerCommand("cat");
+    }
+
+    private void assertFails(String why, List<Executable> runs) {
+        for (final Executable run : runs) {
+            final String message = assertThrows(JobFailedException.class, run).getMessage();
+            assertTrue(message.contains(why) && message.lines().count() == 1, message);
+            assertFalse(Files.exists(dir.resolve("out/mr-out-0")));
+        }
+    }
+
+    @Test
+    void theCommandsOfAJobShareHadoopsLimit() throws Exception {
+        assertFails("more than 120 counters; emit such figures as pairs, or raise -D " + SETTING,
+            List.of(() -> MapReduce.run(commands(61)), () -> MapReduce.runSequentially(commands(61))));
+        assertEquals(120, MapReduce.run(commands(60)).counters().values().size());
+        assertEquals(122, MapReduce.run(commands(61).option(SETTING, "122")).counters().values().size());
+    }
+
+    @Test
+    void aLimitThatIsNoNumberIsRefused() {
+        for (final String wrong : List.of("many", "-1", "65535")) {
+            assertTrue(assertThrows(InvalidJobException.class, () -> MapReduce.run(commands(1).option(SETTING, wrong)))
+                .getMessage().contains(SETTING));
+        }
+    }
+
+    @Test
+    void classesMayUseWhatAStatusHolds() throws Exception {
+        final Job tooLong = classes(600).option("pad", "x".repeat(2000));
+        assertFails("more than 2 MiB", List.of(() -> MapReduce.run(tooLong), () -> MapReduce.runSequentially(tooLong),
+            () -> MapReduce.runInMemory(tooLong, OutputStream.nullOutputStream())));
+        assertFails("more than 65534 counters",
+            List.of(() -> MapReduce.run(classes(Integer.MAX_VALUE).skipRecords(1))));
+        assertEquals(10_000, MapReduce.run(classes(5000)).counters().values().size());
+    }
+}
