@@ -67,7 +67,7 @@ final class CounterLimitTest {
         assertFails("more than 120 counters; emit such figures as pairs, or raise -D " + SETTING,
             List.of(() -> MapReduce.run(commands(61)), () -> MapReduce.runSequentially(commands(61))));
         assertEquals(120, MapReduce.run(commands(60)).counters().values().size());
-        assertEquals(122, MapReduce.run(commands(61).option(SETTING, "122")).counters().values().size());
+        assertEquals(300, MapReduce.run(commands(150).option(SETTING, "300")).counters().values().size());
     }
 
     @Test

@@ -328,8 +328,8 @@ final class Command {
 
     private void requireSuccess() {
         requireAcceptedStatus();
-        if (errors.counters().size() > ErrorLines.MOST_COUNTERS) {
-            throw failed("reports more than " + ErrorLines.MOST_COUNTERS + " counters; emit such figures as pairs",
+        if (errors.counters().size() > rules.mostCounters()) {
+            throw failed("reports more than " + rules.mostCounters() + " counters; emit such figures as pairs",
                 "", null);
         }
     }

@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.hadoop.Setting;
+import io.balsa.mapreduce.task.CounterLimit;
 
 /**
  * How a job has a command watched and judged.
@@ -12,11 +13,13 @@ import io.balsa.mapreduce.hadoop.Setting;
  * @param hadoop         see {@link JobSpec#followsHadoop}
  * @param reporterPrefix begins the lines of counters and status
  * @param mayFail        whether a status other than 0 is a success
+ * @param mostCounters   how many counters one command may report
  * @param scriptWithCrLf finds a side file that explains why the shell could not start the command
  */
-record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boolean mayFail,
+record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boolean mayFail, int mostCounters,
                     Supplier<Optional<String>> scriptWithCrLf) {
     private static final String REPORTER = "reporter:";
+    private static final int FORMER_COUNTERS = 120;
     private static final int NOT_EXECUTABLE = 126;
     private static final int NOT_FOUND = 127;
 
@@ -26,7 +29,7 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
         return new CommandRules(spec.followsHadoop(), spec.taskTimeoutMs(),
             heeds ? Setting.REPORTER_PREFIX.in(spec.options()).orElse(REPORTER) : REPORTER,
             heeds && Setting.EXIT_IS_FAILURE.in(spec.options()).orElse("").strip().equalsIgnoreCase("false"),
-            scriptWithCrLf);
+            spec.followsHadoop() ? CounterLimit.of(spec).most() : FORMER_COUNTERS, scriptWithCrLf);
     }
 
     /** A program that cannot be started always fails its task, as on Hadoop. */

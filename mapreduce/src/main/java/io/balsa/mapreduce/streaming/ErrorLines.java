@@ -18,9 +18,6 @@ import java.util.regex.Pattern;
  * counters are for the thread that has learned that {@link #read} returned, and the lines for any thread.
  */
 final class ErrorLines {
-    /** Counters travel in a task's report, and the coordinator keeps them. Hadoop's limit is the same. */
-    static final int MOST_COUNTERS = 120;
-
     private static final int LONGEST_LINE = 4_096;
     private static final int KEPT_LINES = 10;
     private static final int KEPT_CHARACTERS = 300;
@@ -29,6 +26,7 @@ final class ErrorLines {
     private final String statusPrefix;
     private final Pattern counterLine;
     private final boolean anyLineReports;
+    private final int mostCounters;
     private final Map<String, Long> counters = new HashMap<>();
     private final Deque<String> last = new ArrayDeque<>();
     private final AtomicBoolean reported = new AtomicBoolean();
@@ -39,6 +37,7 @@ final class ErrorLines {
         statusPrefix = rules.reporterPrefix() + "status:";
         counterLine = Pattern.compile(Pattern.quote(rules.reporterPrefix()) + COUNTER);
         anyLineReports = rules.hadoop();
+        mostCounters = rules.mostCounters();
     }
 
     /** Reads to the end. A longer line than {@value #LONGEST_LINE} bytes counts as several. */
@@ -80,7 +79,7 @@ final class ErrorLines {
         final Matcher counter = counterLine.matcher(line);
         if (counter.matches()) {
             final String group = counter.group(1).strip();
-            if (counters.size() <= MOST_COUNTERS) {
+            if (counters.size() <= mostCounters) {
                 counters.merge((group.isEmpty() ? "" : group + ".") + counter.group(2).strip(),
                     Long.parseLong(counter.group(3)), Long::sum);
             }
@@ -115,7 +114,7 @@ final class ErrorLines {
         return reported.getAndSet(false);
     }
 
-    /** Returns the counters; one more than {@value #MOST_COUNTERS} if there were too many. */
+    /** Returns the counters; one more than {@link CommandRules#mostCounters} if there were too many. */
     Map<String, Long> counters() {
         return counters;
     }
