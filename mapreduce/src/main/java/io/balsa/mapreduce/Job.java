@@ -93,7 +93,10 @@ public final class Job {
         return option(JobSpec.MAPPER, command);
     }
 
-    /** Reduces with a shell command. It reads the pairs of one reduce as sorted lines, and writes that output. */
+    /**
+     * Reduces with a shell command. It reads the pairs of one reduce as sorted lines, and writes that output. It runs
+     * only for a reduce that has a key.
+     */
     public Job reducerCommand(String command) {
         reducer = "";
         return option(JobSpec.REDUCER, command);

@@ -14,7 +14,7 @@
  * without it
  * <tr><td>{@code reduces(0)} <td>makes the job map-only
  * <tr><td>{@code partitioner}, {@code oneReduce} <td>which reduce gets a key; by default 32-bit FNV-1a, without the
- * sign, modulo the reduces
+ * sign, modulo the reduces; Hadoop's hash between two commands
  * <tr><td>{@code sortValues} <td>secondary sort, by the values' bytes
  * <tr><td>{@code format} <td>a record is a line ({@code LINES}), many whole lines ({@code BLOCKS}) or a file
  * ({@code WHOLE_FILES})

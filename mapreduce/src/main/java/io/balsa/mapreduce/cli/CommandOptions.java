@@ -14,26 +14,39 @@ final class CommandOptions {
     private static final String UNCHANGED = "cat";
     private static final String NO_REDUCER = "org.apache.hadoop.mapred.lib.IdentityReducer";
 
-    @Option(names = {"--mapper", "-mapper"}, paramLabel = "CMD", description = "a shell command that reads lines and "
+    @Option(names = "--mapper", paramLabel = "CMD", description = "a shell command that reads lines and "
         + "writes KEY<tab>VALUE lines, as in Hadoop Streaming (default with --reducer: cat)")
     private String mapper;
 
-    @Option(names = {"--combiner", "-combiner"}, paramLabel = "CMD",
+    @Option(names = "--combiner", paramLabel = "CMD",
         description = "a shell command that reads the sorted pairs of one file or split and writes fewer")
     private String combiner;
 
-    @Option(names = {"--reducer", "-reducer"}, paramLabel = "CMD", description = "a shell command that reads the "
+    @Option(names = "--reducer", paramLabel = "CMD", description = "a shell command that reads the "
         + "sorted pairs of one reduce and writes its output (default with --mapper: cat)")
     private String reducer;
 
+    // As second names, Hadoop's spellings would replace the usual ones in the help's synopsis.
+    @Option(names = "-mapper", hidden = true)
+    private String hadoopsMapper;
+
+    @Option(names = "-combiner", hidden = true)
+    private String hadoopsCombiner;
+
+    @Option(names = "-reducer", hidden = true)
+    private String hadoopsReducer;
+
     boolean areGiven() {
-        return mapper != null || combiner != null || reducer != null;
+        return Stream.of(mapper, combiner, reducer, hadoopsMapper, hadoopsCombiner, hadoopsReducer)
+            .anyMatch(Objects::nonNull);
     }
 
     Job job() {
-        final Job job = Job.named("streaming").mapperCommand(Objects.toString(mapper, UNCHANGED))
-            .reducerCommand(Objects.toString(reducer, NO_REDUCER));
-        return combiner == null ? job : job.combinerCommand(combiner);
+        final Job job = Job.named("streaming")
+            .mapperCommand(HadoopOptions.either("--mapper", mapper, "-mapper", hadoopsMapper).orElse(UNCHANGED))
+            .reducerCommand(HadoopOptions.either("--reducer", reducer, "-reducer", hadoopsReducer).orElse(NO_REDUCER));
+        HadoopOptions.either("--combiner", combiner, "-combiner", hadoopsCombiner).ifPresent(job::combinerCommand);
+        return job;
     }
 
     /** Warns of a script that was not given as a side file: a command does not run in the user's folder. */

@@ -118,7 +118,8 @@ final class HadoopOptions {
         return either("--reduces", own, "-numReduceTasks", reduces);
     }
 
-    private static <T> Optional<T> either(String name, T value, String otherName, T other) {
+    /** Returns the value of an option that has two spellings, each null if it was not given. */
+    static <T> Optional<T> either(String name, T value, String otherName, T other) {
         if (value != null && other != null && !value.equals(other)) {
             throw new IllegalArgumentException(name + " " + value + " contradicts " + otherName + " " + other
                 + "; leave out one of the two");

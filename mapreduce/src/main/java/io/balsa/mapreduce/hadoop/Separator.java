@@ -3,6 +3,8 @@ package io.balsa.mapreduce.hadoop;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import org.jspecify.annotations.Nullable;
+
 /** Finds the ends of fields in a line. */
 public final class Separator {
     static final Separator TAB = new Separator("\t");
@@ -35,7 +37,7 @@ public final class Separator {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof Separator same && Arrays.equals(bytes, same.bytes);
     }
 
