@@ -165,8 +165,14 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         return Optional.ofNullable(options.get(REDUCER));
     }
 
-    boolean hasCommands() {
+    /** Returns whether the mapper or the reducer is a shell command. */
+    public boolean hasCommands() {
         return options.containsKey(MAPPER) || options.containsKey(REDUCER);
+    }
+
+    /** Returns the variables that the job sets for its commands, by their names. */
+    public NavigableMap<String, String> variables() {
+        return below(VARIABLE, options);
     }
 
     /** Returns the locations of the side files, by the names that they have in a command's working folder. */

@@ -89,7 +89,7 @@ public final class Copies {
      * Workers may run under another account, so the folder around the copies alone decides who reads them. As on
      * Hadoop, a script needs no chmod. A file system without modes refuses, and its files need none.
      */
-    private static void openToAll(Path copy) {
+    static void openToAll(Path copy) {
         final boolean unusedReadable = copy.toFile().setReadable(true, false);
         final boolean unusedExecutable = copy.toFile().setExecutable(true, false);
     }

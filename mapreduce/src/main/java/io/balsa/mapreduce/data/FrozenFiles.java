@@ -10,6 +10,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.Copies;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.code.Seals;
 import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.mapreduce.task.JobFiles;
 
@@ -34,7 +35,7 @@ public final class FrozenFiles {
             for (final Map.Entry<String, String> file : spec.files().entrySet()) {
                 files.put(file.getKey(), copies.sideFile(file.getKey(), file.getValue()));
                 if (SideFiles.needSeals(spec)) {
-                    SideFiles.seal(Path.of(files.get(file.getKey())));
+                    Seals.seal(Path.of(files.get(file.getKey())));
                 }
             }
             HeldJars.share(spec.jars(), jars);

@@ -27,6 +27,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.Copies;
+import io.balsa.mapreduce.code.Seals;
 import io.balsa.mapreduce.streaming.SideFiles;
 import org.agrona.IoUtil;
 import org.apache.spark.SparkFiles;
@@ -125,8 +126,20 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
         return spec.withCopies(jars.stream().map(jar -> folder.resolve(jar).toString()).toList(), copies);
     }
 
+    private static boolean hasBrokenSeal(Path folder, Collection<String> sealed) throws IOException {
+        for (final String file : sealed) {
+            if (Seals.firstBroken(folder.resolve(file)).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static synchronized Path unpack(Path archive, Collection<String> toSeal) throws IOException {
-        final Path folder = Path.of(archive + (toSeal.isEmpty() ? ".files" : ".sealed"));
+        Path folder = Path.of(archive + (toSeal.isEmpty() ? ".files" : ".sealed"));
+        for (int next = 1; hasBrokenSeal(folder, toSeal); next++) { // later jobs with the same files share the folder
+            folder = Path.of(archive + ".sealed-" + next);
+        }
         if (Files.isDirectory(folder)) {
             return folder;
         }
@@ -142,7 +155,7 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
                 }
             }
             for (final String file : toSeal) {
-                SideFiles.seal(unfinished.resolve(file));
+                Seals.seal(unfinished.resolve(file));
             }
             return Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
         } finally {

@@ -3,6 +3,7 @@ package io.balsa.mapreduce.streaming;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.ClosedChannelException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -89,7 +90,7 @@ final class Command {
     /** Whether the leftovers have been looked at since the last event, and when. */
     private boolean watching;
     private long lookedNs;
-    private volatile boolean leftoversKilled;
+    private volatile boolean errorsGivenUp;
 
     /** @param name of task and command, for messages */
     Command(String name, ProcessBuilder command, Warden warden, TaskContext context, TaskControl control,
@@ -149,6 +150,10 @@ final class Command {
     private void readErrors() throws IOException, InterruptedException {
         try (InputStream stderr = pipes.stderr()) {
             errors.read(stderr);
+        } catch (final ClosedChannelException e) {
+            if (!errorsGivenUp) {
+                throw e;
+            }
         }
         errorsEnd.countDown();
         events.put(new Ended());
@@ -172,9 +177,14 @@ final class Command {
             outputEnd.await();
         }
         final boolean errorsEnded = errorsEnd.await(LAST_ERRORS_MS, TimeUnit.MILLISECONDS);
-        leftovers.kill(!errorsEnded || outputEnd.getCount() > 0);
-        leftoversKilled = true;
+        leftovers.kill(!errorsEnded || isHeld());
         Pipes.close(pipes.stdin());
+        while (!errorsEnd.await(LAST_ERRORS_MS, TimeUnit.MILLISECONDS)) {
+            if (errors.isWaiting()) { // a process that is not the task's holds stderr
+                errorsGivenUp = true;
+                Pipes.close(pipes.stderr());
+            }
+        }
     }
 
     void write(int oneByte) {
@@ -296,9 +306,8 @@ final class Command {
         return idle && events.isEmpty() && isHeld();
     }
 
-    /** Stderr stays open after the kill only under a process of another account. */
     private boolean isHeld() {
-        return outputEnd.getCount() > 0 || (leftoversKilled && errors.isWaiting());
+        return outputEnd.getCount() > 0;
     }
 
     private Ending timedOut() {
@@ -307,8 +316,8 @@ final class Command {
             final String holders = leftovers.holders();
             leftovers.kill(true);
             requireAcceptedStatus();
-            return failed("has exited, but " + holders + " still held its output and had to be killed; let the command"
-                + " wait for its children, or redirect their output", errors.details(), null);
+            return failed("has exited, but " + holders + " still held its output, so its processes were killed; let"
+                + " the command wait for its children, or redirect their output", errors.details(), null);
         }
         final long timeoutMs = rules.timeoutMs();
         return failed("has read and written nothing for "

@@ -81,8 +81,12 @@ public final class Commands implements AutoCloseable {
     /** @param more variables for this command alone */
     Command start(String name, String command, Map<String, String> more, TaskContext context, Command.Output output)
         throws IOException {
-        if (!SYSTEM.newEncoder().canEncode(command)) {
-            throw new IOException("a command has characters outside " + SYSTEM + "; set LC_ALL=C.UTF-8 for the worker");
+        final boolean jobsOwn = Stream.of(spec.mapperCommand(), spec.combinerCommand(), spec.reducerCommand())
+            .anyMatch(Optional.of(command)::equals);
+        final Map<String, String> own = jobsOwn && spec.followsHadoop() ? spec.variables() : Map.of();
+        requireEncodable("a command", command);
+        for (final Map.Entry<String, String> variable : own.entrySet()) {
+            requireEncodable("the variable " + variable.getKey(), variable.getValue());
         }
         if (warden == null) {
             folders = TaskFolders.make(JobFiles.workDir(spec, jobId));
@@ -91,16 +95,20 @@ public final class Commands implements AutoCloseable {
             Files.createDirectory(folders.output());
             sideFiles = new SideFiles(spec, folders.working());
         }
-        final boolean jobsOwn = Stream.of(spec.mapperCommand(), spec.combinerCommand(), spec.reducerCommand())
-            .anyMatch(Optional.of(command)::equals);
         final ProcessBuilder shell =
             Warden.command(jobsOwn && spec.followsHadoop() ? sideFiles.preferredIn(command) : command);
-        variables.addTo(shell.environment(), folders);
+        variables.addTo(shell.environment(), folders, own);
         shell.environment().putAll(more);
         final Command started = new Command(name, shell, warden, context, control,
             CommandRules.of(spec, jobsOwn, () -> sideFiles.scriptWithCrLf(command)), output);
         running.add(started);
         return started;
+    }
+
+    private static void requireEncodable(String what, String text) throws IOException {
+        if (!SYSTEM.newEncoder().canEncode(text)) {
+            throw new IOException(what + " has characters outside " + SYSTEM + "; set LC_ALL=C.UTF-8 for the worker");
+        }
     }
 
     /** Makes the task's folder for large temporary files, in the job's folder. A command must have been started. */

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Finds the processes that outlive a command: the members of its session, and all that write to its pipes. */
+/**
+ * Finds the processes that outlive a command: the members of its session, and younger ones that write to its pipes. An
+ * older process may have been handed a pipe, as a shared ssh connection is, and does not belong to the task.
+ */
 final class Leftovers {
     /** A loop that sleeps and prints a status takes less processor time between two looks. */
     private static final long WORK_TICKS = 5;
@@ -17,6 +20,7 @@ final class Leftovers {
     private static final int MOST_NAMES = 3;
 
     private final long leader;
+    private final long leaderStarted;
     private final Path stdout;
     private final Path stderr;
     private final long startNs = System.nanoTime();
@@ -26,6 +30,7 @@ final class Leftovers {
     /** Takes the pipes by their names in /proc. */
     Leftovers(long leader, Path stdout, Path stderr) {
         this.leader = leader;
+        leaderStarted = ProcessEntry.read(leader).map(ProcessEntry::started).orElse(Long.MAX_VALUE);
         this.stdout = stdout;
         this.stderr = stderr;
     }
@@ -40,7 +45,8 @@ final class Leftovers {
 
     /** Names the processes that hold stdout. */
     String holders() {
-        final List<ProcessEntry> holders = candidates().stream().filter(process -> process.writesTo(stdout)).toList();
+        final List<ProcessEntry> holders =
+            ProcessEntry.above(0).stream().filter(process -> process.writesTo(stdout)).toList();
         if (holders.isEmpty()) {
             return "a process that this account cannot see";
         }
@@ -72,7 +78,9 @@ final class Leftovers {
         // The leader has exited, and its pid is given out again only once its session is empty.
         final boolean reused = all.stream().anyMatch(process -> process.pid() == leader);
         return all.stream().filter(process -> (!reused && process.session() == leader)
-            || (writers && (process.writesTo(stdout) || process.writesTo(stderr)))).toList();
+            || (writers && process.started() >= leaderStarted
+                && (process.writesTo(stdout) || process.writesTo(stderr))))
+            .toList();
     }
 
     /** A map may run thousands of short commands, whose children need not be sought among older processes. */

@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 /**
  * A live process, as Linux's /proc shows it.
  *
- * @param active whether it computes, or waits for a processor or a disk
- * @param ticks  the processor time of it and of the children that it has waited for, in hundredths of a second
+ * @param active  whether it computes, or waits for a processor or a disk
+ * @param ticks   the processor time of it and of the children that it has waited for, in hundredths of a second
+ * @param started when it began, in the same unit since the system's start
  */
-record ProcessEntry(long pid, long session, boolean active, long ticks) {
+record ProcessEntry(long pid, long session, boolean active, long ticks, long started) {
     static final boolean AVAILABLE = Files.isDirectory(Path.of("/proc/self/fd"));
 
     private static final Path PROC = Path.of("/proc");
@@ -31,6 +32,7 @@ record ProcessEntry(long pid, long session, boolean active, long ticks) {
     private static final int SESSION = 3;
     private static final int FIRST_TIME = 11;
     private static final int LAST_TIME = 14;
+    private static final int STARTED = 19;
 
     /** Lists the processes whose pids exceed a number. */
     static List<ProcessEntry> above(long pid) {
@@ -56,19 +58,20 @@ record ProcessEntry(long pid, long session, boolean active, long ticks) {
         return Stream.of(Objects.requireNonNullElse(folder.toFile().list(), new String[0]));
     }
 
-    private static Optional<ProcessEntry> read(long pid) {
+    static Optional<ProcessEntry> read(long pid) {
         final String stat;
         try {
             stat = Files.readString(PROC.resolve(pid + "/stat"), ISO_8859_1);
         } catch (final IOException gone) {
             return Optional.empty();
         }
-        final String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", LAST_TIME + 2);
-        if (fields.length <= LAST_TIME || fields[STATE].equals("Z")) {
+        final String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", STARTED + 2);
+        if (fields.length <= STARTED || fields[STATE].equals("Z")) {
             return Optional.empty();
         }
         return Optional.of(new ProcessEntry(pid, Long.parseLong(fields[SESSION]), "RD".contains(fields[STATE]),
-            IntStream.rangeClosed(FIRST_TIME, LAST_TIME).mapToLong(time -> Long.parseLong(fields[time])).sum()));
+            IntStream.rangeClosed(FIRST_TIME, LAST_TIME).mapToLong(time -> Long.parseLong(fields[time])).sum(),
+            Long.parseLong(fields[STARTED])));
     }
 
     /** Returns whether it holds the writing end of a pipe; false for a process of another account. */

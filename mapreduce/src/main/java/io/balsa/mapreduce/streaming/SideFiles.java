@@ -3,16 +3,8 @@ package io.balsa.mapreduce.streaming;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermission;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -20,12 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.code.Seals;
 
 /** The side files as commands meet them: programs that win over the system's, and copies that all tasks share. */
 public final class SideFiles {
-    /** The time of a sealed file. Root may write to it in spite of its mode, which then shows in its time. */
-    private static final FileTime SEALED = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
-    private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
     private static final Pattern ALIAS = Pattern.compile("\\w[\\w.+-]*");
     private static final int LONGEST_FIRST_LINE = 256;
 
@@ -41,35 +31,27 @@ public final class SideFiles {
         }
     }
 
-    /** Returns whether the copies of a job's side files are to be {@linkplain #seal sealed}. */
+    /** Returns whether the copies of a job's side files are to get {@link Seals}. */
     public static boolean needSeals(JobSpec spec) {
-        return spec.followsHadoop() && (spec.mapperCommand().isPresent() || spec.reducerCommand().isPresent());
-    }
-
-    /**
-     * Makes the copy of a side file read-only, or the files in that of a folder. Folders stay writable, so that they
-     * can be removed. A file system without times or modes refuses, and its files stay as they are.
-     */
-    public static void seal(Path copy) throws IOException {
-        try (Stream<Path> all = Files.walk(copy)) {
-            for (final Path file : all.filter(Files::isRegularFile).toList()) {
-                final boolean unused = file.toFile().setLastModified(SEALED.toMillis())
-                    && Files.getLastModifiedTime(file).equals(SEALED) && file.toFile().setReadOnly();
-            }
-        }
+        return spec.followsHadoop() && spec.hasCommands();
     }
 
     /**
      * Returns a command in which the name of a side file runs that file. Hadoop does so for the program that it starts,
      * and leaves the PATH alone: a script named sort may call the system's. Aliases have that reach, and also win over
-     * the shell's own commands, such as test.
+     * the shell's own commands, such as test. A file that may be data wins only as the first word, and never over the
+     * default command.
      */
     String preferredIn(String command) {
         final String aliases = namedIn(command).filter(name -> ALIAS.matcher(name).matches())
-            .filter(name -> !name.equals("cat") || firstLine(name).startsWith("#!")) // the default command
+            .filter(name -> isProgram(name) || (!name.equals("cat") && (command + " ").startsWith(name + " ")))
             .map(name -> " " + name + "=" + quoted(quoted(folder.resolve(name).toString())))
             .collect(Collectors.joining());
         return aliases.isEmpty() ? command : "alias" + aliases + "\n" + command;
+    }
+
+    private boolean isProgram(String name) {
+        return Stream.of("#!", "\u007fELF").anyMatch(firstLine(name)::startsWith);
     }
 
     private static String quoted(String word) {
@@ -94,39 +76,14 @@ public final class SideFiles {
         }
     }
 
-    /** Returns the name of a sealed file to which some task has written. */
+    /** Returns the name of a side file that some task has changed. */
     Optional<String> changed() throws IOException {
-        if (!ROOT) {
-            return Optional.empty();
+        for (final String copy : spec.files().values()) {
+            final Optional<String> broken = Seals.firstBroken(Path.of(copy));
+            if (broken.isPresent()) {
+                return broken;
+            }
         }
-        final List<String> changed = new ArrayList<>();
-        for (final Map.Entry<String, String> side : spec.files().entrySet()) {
-            final Path copy = Path.of(side.getValue());
-            Files.walkFileTree(copy, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    if (attributes.isRegularFile() && !attributes.lastModifiedTime().equals(SEALED)
-                        && isReadOnly(file)) {
-                        changed.add(Path.of(side.getKey()).resolve(copy.relativize(file)).toString());
-                        return FileVisitResult.TERMINATE;
-                    }
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult visitFileFailed(Path file, IOException gone) {
-                    return FileVisitResult.CONTINUE; // Python's caches come and go
-                }
-            });
-        }
-        return changed.stream().findFirst();
-    }
-
-    private static boolean isReadOnly(Path file) {
-        try {
-            return !Files.getPosixFilePermissions(file).contains(PosixFilePermission.OWNER_WRITE);
-        } catch (final IOException gone) {
-            return false;
-        }
+        return Optional.empty();
     }
 }

@@ -21,8 +21,6 @@ import io.balsa.mapreduce.task.Split;
 final class TaskVariables {
     /** Where the launcher keeps the LC_ALL that it has replaced; empty if there was none. */
     private static final String CALLERS_LOCALE = "BALSA_CALLER_LC_ALL";
-    /** Begins the option of each variable that the job sets by its exact name. */
-    private static final String OWN = "mr.env.";
     private static final Optional<String> JAR =
         Optional.ofNullable(TaskVariables.class.getProtectionDomain().getCodeSource()).map(CodeSource::getLocation)
             .map(URL::getPath);
@@ -57,8 +55,12 @@ final class TaskVariables {
         put(ofSplit, split.length(), "mapreduce_map_input_length", "map_input_length");
     }
 
-    /** Turns this process's environment into a command's. A setting gets _ for all but letters and digits. */
-    void addTo(Map<String, String> environment, TaskFolders folders) {
+    /**
+     * Turns this process's environment into a command's. A setting gets _ for all but letters and digits.
+     *
+     * @param own the variables that the job sets by their exact names
+     */
+    void addTo(Map<String, String> environment, TaskFolders folders, Map<String, String> own) {
         environment.remove(ClusterKey.VARIABLE);
         environment.remove(ClusterKey.FILE_VARIABLE);
         final String locale = environment.remove(CALLERS_LOCALE);
@@ -70,20 +72,16 @@ final class TaskVariables {
                 environment.put(option.replaceAll("[^A-Za-z0-9]", "_"), value);
             }
         });
-        put(environment, environment.getOrDefault("PATH", "/usr/bin:/bin") + File.pathSeparator + folders.working(),
-            "PATH");
         put(environment, spec.name(), "mapreduce_job_name");
         put(environment, spec.reduces(), "mapreduce_job_reduces");
         put(environment, map, "mapreduce_task_ismap");
         put(environment, task, "mapreduce_task_partition");
         if (spec.followsHadoop()) {
             addHadoops(environment, folders);
-            spec.options().forEach((option, value) -> {
-                if (option.startsWith(OWN)) {
-                    environment.put(option.substring(OWN.length()), value);
-                }
-            });
         }
+        environment.putAll(own);
+        put(environment, environment.getOrDefault("PATH", "/usr/bin:/bin") + File.pathSeparator + folders.working(),
+            "PATH");
     }
 
     /** The ids have Hadoop's form, since scripts take them apart. The last name of each is that of Hadoop 1. */

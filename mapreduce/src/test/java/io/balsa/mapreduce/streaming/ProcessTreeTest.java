@@ -114,8 +114,7 @@ final class ProcessTreeTest {
     @Test
     @Tag("slow")
     void andAChildMayComputeInSilence() throws Exception {
-        final Job job = job("{ sleep 3 & while kill -0 $!; do :; done 2>&-; echo late; } &")
-            .taskTimeout(5, TimeUnit.SECONDS);
+        final Job job = job("{ sleep 6 & while kill -0 $!; do :; done 2>&-; echo late; } &");
         assertEquals("late\t\n", Files.readString(MapReduce.run(job).outputs().getFirst()));
     }
 
@@ -128,8 +127,37 @@ final class ProcessTreeTest {
         final Job job = job(child + " & { pwd; echo $!; } >\"$list\"").taskTimeout(2, TimeUnit.SECONDS);
         final String message = assertThrows(JobFailedException.class, () -> MapReduce.run(job)).getMessage();
         assertTrue(message.matches(".* has exited, but process.* " + awaitList().getLast()
-            + " \\(.*sleep .* still held its output and had to be killed; .*"), message);
+            + " \\(.*sleep .* still held its output, so its processes were killed; .*"), message);
         awaitNothingLeft();
+    }
+
+    /** The server opens the command's stderr, as a shared ssh connection is handed it. */
+    @Test
+    void anOlderProcessThatHoldsStderrIsLeftAlone() throws Exception {
+        assumeTrue(ProcessEntry.AVAILABLE);
+        assertEquals(0, new ProcessBuilder("mkfifo", "ask", "answer").directory(dir.toFile()).start().waitFor());
+        final Process server = new ProcessBuilder("sh", "-c",
+            "read pid <ask; exec 3>/proc/$pid/fd/2; echo >answer; exec sleep 600").directory(dir.toFile()).start();
+        try {
+            final long started = ProcessEntry.read(server.pid()).orElseThrow().started();
+            while (startOfANewProcess() <= started) {
+                Thread.onSpinWait(); // the system counts in hundredths of a second
+            }
+            final JobResult result = MapReduce.run(job("cd " + dir + "; echo $$ >ask; read _ <answer; cat"));
+            assertEquals("a\t\n", Files.readString(result.outputs().getFirst()));
+            assertTrue(server.isAlive());
+        } finally {
+            server.destroyForcibly();
+        }
+    }
+
+    private static long startOfANewProcess() throws IOException {
+        final Process cat = new ProcessBuilder("cat").start();
+        try {
+            return ProcessEntry.read(cat.pid()).orElseThrow().started();
+        } finally {
+            cat.destroyForcibly();
+        }
     }
 
     @Test

@@ -29,6 +29,8 @@ import io.balsa.mapreduce.task.TaskControl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a command finds around it: variables, folders and side files, and what its stderr and status mean. */
 @Timeout(60)
@@ -151,6 +153,34 @@ final class SurroundingsTest {
         assertEquals("one\n", Files.readString(dir.resolve("data/list")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"echo two >new; mv -f new data/list", "rm -f data/list"})
+    void soDoesOneThatReplacesAFileOfASideFolder(String command) throws Exception {
+        Files.createDirectory(dir.resolve("data"));
+        sideFile("data/list", "one\n");
+        assertFails("has changed the side file data/list", job(command, "a\n").file(dir + "/data").maxAttempts(2));
+    }
+
+    @Test
+    void butATaskMayCopyOne() throws Exception {
+        Files.createDirectory(dir.resolve("data"));
+        sideFile("data/list", "one\n");
+        assertEquals("one\n", output(job("cp data/list data/copy; cat data/copy", "a\n").file(dir + "/data")));
+    }
+
+    @Test
+    void aSideFileThatMayBeDataWinsOnlyAsTheFirstWord() throws Exception {
+        final String file = sideFile("test", "echo script\n");
+        assertEquals("a\n", output(job("if test -s test; then cat; fi", "a\n").file(file)));
+        assertEquals("script\n", output(job("test", "a\n").file(file)));
+    }
+
+    @Test
+    void theJobsPathReachesOnlyItsOwnCommands() throws Exception {
+        assertEquals("a\t\n", output(job("/bin/cat", "a\n").combinerCommand("/bin/cat").reducerCommand("/bin/cat")
+            .reduces(1).variable("PATH", "/nowhere")));
+    }
+
     @Test
     void aScriptWithCrLfIsNamed() throws Exception {
         for (final String interpreter : List.of("/bin/sh", "/usr/bin/env sh")) {
@@ -180,10 +210,11 @@ final class SurroundingsTest {
     }
 
     @Test
-    void bytesThatReachACommandUnchangedCauseNoWarning() throws Exception {
+    void bytesThatAreNoTextReachACommandUnchangedWithAWarning() throws Exception {
         final JobResult result = MapReduce.run(job("cat", "caf\u00e9\n"));
         assertEquals("caf\u00e9\n", Files.readString(result.outputs().getFirst(), ISO_8859_1));
-        assertEquals(List.of(), result.warnings());
+        assertEquals(List.of(dir.resolve("in") + ", line 1 has bytes that are not UTF-8, which the command gets "
+            + "unchanged; give --encoding, or run programs such as grep with LC_ALL=C"), result.warnings());
     }
 
     @Test

@@ -71,8 +71,10 @@ final class InputFile implements AutoCloseable {
                 Stamps.checkHead(first, stamp.get());
             }
             head = first;
-            packing = spec.encoding().equals(JobSpec.NO_ENCODING) ? Optional.empty()
-                : Packing.of(first).or(() -> spec.followsHadoop() ? Packing.ofHadoop(name, first) : Optional.empty());
+            if (!spec.encoding().equals(JobSpec.NO_ENCODING)) {
+                packing = Packing.of(first)
+                    .or(() -> spec.followsHadoop() ? Packing.ofHadoop(name, first, spec.format()) : Optional.empty());
+            }
             if (packing.isPresent()) {
                 rest = packing.get().open(from(0));
                 head = rest.readNBytes(HEAD);

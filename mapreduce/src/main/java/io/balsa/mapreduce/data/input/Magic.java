@@ -19,7 +19,7 @@ enum Magic {
     SNAPPY("packed with snappy", "\u00ff\u0006\u0000\u0000sNaPpY", "unpack it with 'snzip -d'"),
     SNAPPY_JAVA("packed with snappy-java", "\u0082SNAPPY\u0000", "write it again with gzip or zstd"),
     LZ4_JAVA("packed with lz4-java", "LZ4Block", "write it again with gzip or zstd"),
-    SEQUENCE_FILE("a SequenceFile of Hadoop", "SEQ", "make it text with 'hadoop fs -text'"),
+    SEQUENCE_FILE("a SequenceFile of Hadoop", "SEQ\u0006", "make it text with 'hadoop fs -text'"),
     RC_FILE("an RCFile of Hive", "RCF\u0001", "export it as text"),
     PARQUET("a Parquet file", "PAR1", "export it as text"),
     ORC("an ORC file", "ORC\n", "export it as text"),
@@ -31,7 +31,7 @@ enum Magic {
         "unpack it with 'unzip', or save the document as text");
 
     /** A text may begin with these: a table of genes with PAR1. The first blocks of such files hold zeros. */
-    private static final Set<Magic> LIKE_TEXT = EnumSet.of(PARQUET, ORC, LZ4_JAVA, SEQUENCE_FILE);
+    private static final Set<Magic> LIKE_TEXT = EnumSet.of(PARQUET, ORC, LZ4_JAVA);
     /** Hadoop knows these packings by a file's name alone. */
     private static final List<String> HADOOP_SUFFIXES = List.of(".deflate", ".snappy", ".lz4", ".lzo_deflate", ".br");
     private static final int LONGEST_CHARACTER = 4;
@@ -60,7 +60,7 @@ enum Magic {
                 ? Optional.of("is a tar archive; unpack it with 'tar -xf'") : Optional.empty();
     }
 
-    /** As above, for a file that no packing has unpacked: its name may still say that it is packed. */
+    /** Says what a file is that no packing has unpacked, by its first bytes or else by its name. */
     static Optional<String> refusal(String file, byte[] head) {
         return refusal(head).or(() -> HADOOP_SUFFIXES.stream().filter(suffix -> file.endsWith(suffix) && !isText(head))
             .map(suffix -> "is named " + suffix + ", and is damaged or in a form that cannot be unpacked; make it text "

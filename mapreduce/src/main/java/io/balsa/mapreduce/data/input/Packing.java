@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.balsa.mapreduce.InputFormat;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 import org.apache.commons.compress.compressors.lz4.BlockLZ4CompressorInputStream;
 import org.apache.commons.compress.compressors.snappy.SnappyCompressorInputStream;
@@ -94,9 +95,18 @@ enum Packing {
         return Optional.empty();
     }
 
-    /** Returns the packing of Hadoop that unpacks {@code head}, if there is one. */
-    static Optional<Packing> ofHadoop(String file, byte[] head) {
-        return Stream.of(DEFLATE, SNAPPY, LZ4).filter(packing -> packing.unpacks(file, head)).findFirst();
+    /**
+     * Returns the packing of Hadoop that unpacks {@code head}, if there is one. A job of whole files may want other
+     * zlib data as it is, so there the file's suffix must agree.
+     */
+    static Optional<Packing> ofHadoop(String file, byte[] head, InputFormat format) {
+        return Stream.of(DEFLATE, SNAPPY, LZ4)
+            .filter(packing -> format != InputFormat.WHOLE_FILES || packing.isSuffixOf(file))
+            .filter(packing -> packing.unpacks(file, head)).findFirst();
+    }
+
+    private boolean isSuffixOf(String file) {
+        return file.endsWith("." + name().toLowerCase(Locale.ROOT));
     }
 
     boolean isOfHadoop() {
@@ -111,8 +121,7 @@ enum Packing {
         }
         try (InputStream text = open(new ByteArrayInputStream(head))) {
             // Blocks without text are only zeros, so the name has to tell.
-            return text.readNBytes(TRIAL_BYTES).length > 0 || this == DEFLATE
-                || file.endsWith("." + name().toLowerCase(Locale.ROOT));
+            return text.readNBytes(TRIAL_BYTES).length > 0 || this == DEFLATE || isSuffixOf(file);
         } catch (final IOException other) {
             return false;
         }

@@ -117,7 +117,7 @@ public final class SplitReader {
                 new DecodedLines(split, kind, record, format == InputFormat.BLOCKS, (int) (memory / 2));
             lines.read(input(file, lines.start()), to, consumer);
             if (checks && lines.firstReplaced() >= 0) {
-                warnOfEncoding(lines.firstReplaced(), kind.charset());
+                warnOfEncoding(lines.firstReplaced(), kind.charset(), true);
             }
         }
     }
@@ -145,9 +145,11 @@ public final class SplitReader {
         warning = Optional.of(what);
     }
 
-    private void warnOfEncoding(long at, Charset charset) {
+    /** @param isDecoded whether the bytes are turned into letters before the job sees them */
+    private void warnOfEncoding(long at, Charset charset, boolean isDecoded) {
         warn(LineNumber.describe(files, split.file(), at, spec) + " has bytes that are not " + charset
-            + ", and letters are lost; give --encoding, such as windows-1252");
+            + (isDecoded ? ", and letters are lost; give --encoding, such as windows-1252"
+                : ", which the command gets unchanged; give --encoding, or run programs such as grep with LC_ALL=C"));
     }
 
     private void readWhole(TaskInput in, TextKind kind, RecordConsumer consumer) throws IOException, TaskException {
@@ -169,10 +171,10 @@ public final class SplitReader {
     }
 
     private void check(int start, int end) {
-        if (checks && spec.mapperCommand().isEmpty()) { // a command gets these bytes unchanged
+        if (checks) {
             final int malformed = Utf8.firstMalformed(buffer, start, end);
             if (malformed >= 0) {
-                warnOfEncoding(position + malformed, StandardCharsets.UTF_8);
+                warnOfEncoding(position + malformed, StandardCharsets.UTF_8, spec.mapperCommand().isEmpty());
             }
         }
     }

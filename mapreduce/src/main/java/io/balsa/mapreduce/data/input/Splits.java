@@ -37,7 +37,7 @@ public final class Splits {
         return of(spec, jobFolder, files, file -> {});
     }
 
-    /** As above, and names each file that has a packing of Hadoop. */
+    /** Returns the splits, and names each file that has a packing of Hadoop. */
     static List<Split> of(JobSpec spec, Path jobFolder, InputFiles files, Consumer<String> packedByHadoop) {
         final OwnFiles own = ownFiles(spec, files);
         final List<Status> stored = new ArrayList<>();

@@ -114,6 +114,13 @@ final class HadoopFilesTest {
         assertTrue(refused.getMessage().contains(name + " is named " + name.substring(1)), refused::getMessage);
     }
 
+    @ParameterizedTest
+    @CsvSource({"part.deflate,true", "object.zz,false"})
+    void aJobOfWholeFilesUnpacksByTheSuffix(String name, boolean isUnpacked) throws IOException {
+        assertEquals(isUnpacked,
+            Packing.ofHadoop(name, recorded("part.deflate"), InputFormat.WHOLE_FILES).isPresent());
+    }
+
     @Test
     void textStaysTextAndNeedsNoNewLevel() throws Exception {
         final InputPlan plan = plan("text.lz4", "x^2\n".getBytes(UTF_8));

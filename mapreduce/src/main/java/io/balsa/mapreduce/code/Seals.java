@@ -1,0 +1,59 @@
+package io.balsa.mapreduce.code;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Makes the {@linkplain Copies#sideFile copies of side files} read-only, and finds those that a task has changed.
+ * Root can write to them, and any task can replace a file in a side folder. Both show in the file's time.
+ */
+public final class Seals {
+    private static final long SEALED_MS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
+    private static final String END_OF_NAME = "\0";
+
+    private Seals() {
+    }
+
+    /**
+     * Seals the copy of a side file, or the files in that of a folder, and lists them. Folders stay writable, so that
+     * they can be removed. A file system without times refuses, and its files stay off the list.
+     */
+    public static void seal(Path copy) throws IOException {
+        final StringBuilder names = new StringBuilder();
+        try (Stream<Path> all = Files.walk(copy)) {
+            for (final Path path : all.filter(Files::isRegularFile).toList()) {
+                final File file = path.toFile();
+                if (file.setLastModified(SEALED_MS) && file.lastModified() == SEALED_MS) {
+                    final boolean unused = file.setReadOnly();
+                    names.append(copy.getParent().relativize(path)).append(END_OF_NAME);
+                }
+            }
+        }
+        Copies.openToAll(Files.createDirectories(listOf(copy).getParent()));
+        Copies.openToAll(Files.writeString(listOf(copy), names));
+    }
+
+    /** Returns the name of a sealed file that has been changed, replaced or removed. */
+    public static Optional<String> firstBroken(Path copy) throws IOException {
+        final List<String> names;
+        try {
+            names = List.of(Files.readString(listOf(copy)).split(END_OF_NAME, 0));
+        } catch (final NoSuchFileException neverSealed) {
+            return Optional.empty();
+        }
+        return names.stream()
+            .filter(name -> !name.isEmpty() && copy.resolveSibling(name).toFile().lastModified() != SEALED_MS)
+            .findFirst();
+    }
+
+    private static Path listOf(Path copy) {
+        return copy.getParent().resolveSibling("seals").resolve(copy.getFileName());
+    }
+}
