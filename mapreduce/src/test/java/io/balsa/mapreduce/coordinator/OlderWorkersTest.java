@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,12 +76,35 @@ final class OlderWorkersTest {
     }
 
     @Test
+    void anOlderWorkerGetsNoRetryAndNoReduceFromARestoredReplica() throws IOException {
+        final Request.Claim older = (Request.Claim) RequestCodec.decode(recordedClaim());
+        final Play before = new Play();
+        before.hears(Play.planned(JOB, 1, NEW_JOB));
+        before.fails(Play.attemptOf(before.hears(current(1, 1))), 1, "no room");
+        final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        JobsSnapshot.write(before.machine.jobs(), snapshot);
+
+        final Play play = new Play();
+        play.machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+        assertEquals(before.machine.stateHash(), play.machine.stateHash());
+        assertInstanceOf(Answer.Nothing.class, play.hears(older));
+        play.expires(Play.attemptOf(play.hears(current(1, 2))));
+        assertInstanceOf(Answer.Nothing.class, play.hears(older));
+        play.finishesWell(Play.attemptOf(play.hears(current(1, 3))));
+        assertInstanceOf(Answer.Nothing.class, play.hears(older));
+        assertEquals(Play.reduce(0, 1), Play.attemptOf(play.hears(current(1, 4))));
+    }
+
+    @Test
     void theStatusSaysWhyAJobWaitsWhileOnlyOlderWorkersAsk() throws IOException {
         coordinator.ask(Play.planned(JOB, 2, NEW_JOB)).join();
         assertEquals("", message());
         final CompletableFuture<Answer> parked = coordinator.ask(RequestCodec.decode(recordedClaim()));
         assertFalse(parked.isDone());
         assertTrue(message().startsWith("waits for a worker that knows level 7"), message());
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        coordinator.tick();
+        assertInstanceOf(Answer.Nothing.class, parked.getNow(Answer.Heard.STALE));
         coordinator.ask(Play.doneBy(Play.attemptOf(coordinator.ask(current(1, 1)).join()), 1)).join();
         assertEquals("", message());
     }
