@@ -27,8 +27,8 @@ public interface TaskContext {
     }
 
     /**
-     * Adds to a counter of the job. Names that begin with {@code mr.} are the engine's. The job fails past 65,534 names
-     * or 2 MiB of them; with a command, past 120 or its option {@code mapreduce.job.counters.max}.
+     * Adds to a counter of the job. Names that begin with {@code mr.} are the engine's. A job with a command fails past
+     * 120 names, or as many as its option {@code mapreduce.job.counters.max} allows.
      */
     void count(String name, long amount);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The counters of a job are limited in every way to run it in this process. */
+/** Only a job with a command has a limit on its counters, however it runs in this process. */
 @Timeout(60)
 final class CounterLimitTest {
     private static final String SETTING = "mapreduce.job.counters.max";
@@ -79,12 +79,11 @@ final class CounterLimitTest {
     }
 
     @Test
-    void classesMayUseWhatAStatusHolds() throws Exception {
-        final Job tooLong = classes(600).option("pad", "x".repeat(2000));
-        assertFails("more than 2 MiB", List.of(() -> MapReduce.run(tooLong), () -> MapReduce.runSequentially(tooLong),
-            () -> MapReduce.runInMemory(tooLong, OutputStream.nullOutputStream())));
-        assertFails("more than 65534 counters",
-            List.of(() -> MapReduce.run(classes(Integer.MAX_VALUE).skipRecords(1))));
-        assertEquals(10_000, MapReduce.run(classes(5000)).counters().values().size());
+    void classesMayUseMoreThanAMessageHolds() throws Exception {
+        final Job job = classes(600).option("pad", "x".repeat(2000));
+        assertEquals(1200, MapReduce.run(job).counters().values().size());
+        assertEquals(1200, MapReduce.runSequentially(job).counters().values().size());
+        assertEquals(1200, MapReduce.runInMemory(job, OutputStream.nullOutputStream()).counters().values().size());
+        assertEquals(140_000, MapReduce.run(classes(70_000)).counters().values().size());
     }
 }

@@ -23,6 +23,7 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import io.balsa.mapreduce.data.JobFolder;
+import io.balsa.mapreduce.task.CounterLimit;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
@@ -131,7 +132,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
     @Override
     public CompletableFuture<Answer> ask(Request request) {
         final CompletableFuture<Answer> answer = new CompletableFuture<>();
-        handle(request, answer::complete);
+        handle(request, CounterLimit.NONE, answer::complete);
         return answer;
     }
 
@@ -157,6 +158,11 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /** @param then told the answer, now or later, on a thread that must not be held up */
     void handle(Request request, Consumer<Answer> then) {
+        handle(request, CounterLimit.MESSAGE, then);
+    }
+
+    /** @param shown the counters that a status may hold */
+    private void handle(Request request, CounterLimit shown, Consumer<Answer> then) {
         askedNs = clock.nanoTime();
         if (failure.isPresent()) {
             then.accept(afterDeath(failure.get()));
@@ -173,7 +179,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
             case Request.TaskFailed failed -> propose(failed.shortened(), then);
             case Request.Command command -> propose(command, then);
             case Request.Renew renew -> then.accept(renew(renew));
-            case Request.Look look -> then.accept(look(look));
+            case Request.Look look -> then.accept(look(look, shown));
         }
     }
 
@@ -216,15 +222,13 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /**
      * Logs a failure in place of a result, which groups of every level can do. It names no worker, so the task is tried
-     * again at once and the job ends soon.
+     * again at once and the job ends soon. The worker must keep its files, since another copy of the result may yet
+     * find room; they are removed with the job.
      */
     private void fail(AttemptId id, String why, Consumer<Answer> then) {
         final String task = (id.kind() == TaskKind.MAP ? "map " : "reduce ") + id.task();
-        propose(new Request.TaskFailed(id, 0, task + ": " + why), answer -> {
-            final boolean won = replica.jobs().find(id.job()).filter(job -> job.task(id).isWonBy(id)).isPresent();
-            final Answer verdict = won ? Answer.Heard.ACCEPTED : Answer.Heard.STALE; // an earlier copy may have won
-            then.accept(answer instanceof Answer.Heard ? verdict : answer);
-        });
+        propose(new Request.TaskFailed(id, 0, task + ": " + why),
+            answer -> then.accept(answer == Answer.Heard.STALE ? Answer.Heard.ACCEPTED : answer));
     }
 
     /**
@@ -237,7 +241,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /** Returns the jobs as this replica knows them, whether or not it leads. It does not count as being asked. */
     List<JobStatus> jobs() {
-        return ((Answer.Seen) status.look(0, replica.jobs(), clock.nanoTime())).jobs();
+        return ((Answer.Seen) status.look(0, CounterLimit.MESSAGE, replica.jobs(), clock.nanoTime())).jobs();
     }
 
     /** Why it has stopped by itself, one line; empty while it works. */
@@ -325,10 +329,10 @@ public final class Coordinator implements Coordination, AutoCloseable {
             || (id.attempt() <= task.issued() && task.running(id.attempt()).isEmpty());
     }
 
-    private Answer look(Request.Look look) {
+    private Answer look(Request.Look look, CounterLimit shown) {
         final Replica.Leadership leadership = replica.leadership();
         final Jobs jobs = replica.jobs();
-        return leadership.leads() || jobs.haveEnded() ? status.look(look.job(), jobs, clock.nanoTime())
+        return leadership.leads() || jobs.haveEnded() ? status.look(look.job(), shown, jobs, clock.nanoTime())
             : new Answer.NotLeader(leadership.leader());
     }
 

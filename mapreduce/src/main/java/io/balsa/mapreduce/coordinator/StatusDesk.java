@@ -30,6 +30,8 @@ import io.balsa.raft.spi.Levels;
 final class StatusDesk {
     private static final String OLDER_WORKERS = "waits for a worker that knows level " + Levels.HADOOP_RULES
         + ", and the idle ones are older; restart them with this version";
+    private static final String UNSHOWN = "the job's counters are left out, since they do not fit a message; use "
+        + "fewer or shorter names, or emit such figures as pairs";
     /** An idle worker asks several times in this span. */
     private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -60,28 +62,29 @@ final class StatusDesk {
         spans.keySet().retainAll(known);
     }
 
-    /** @param id 0: all */
-    synchronized Answer look(long id, Jobs jobs, long nowNs) {
+    /**
+     * @param id    0: all
+     * @param shown a job with more counters has a warning in their place
+     */
+    synchronized Answer look(long id, CounterLimit shown, Jobs jobs, long nowNs) {
         final List<JobStatus> seen = jobs.byOrder().values().stream()
-            .filter(job -> id == 0 || job.id() == id).map(job -> status(job, nowNs)).toList();
+            .filter(job -> id == 0 || job.id() == id).map(job -> status(job, shown, nowNs)).toList();
         return seen.isEmpty() && id != 0
             ? new Answer.Refused("there is no job " + JobId.format(id) + "; see 'mr status' for those there are")
             : new Answer.Seen(seen);
     }
 
-    private JobStatus status(JobState job, long nowNs) {
+    private JobStatus status(JobState job, CounterLimit shown, long nowNs) {
         final Span span = spans.getOrDefault(job.id(), new Span(nowNs, 0));
         final long ageMs = TimeUnit.NANOSECONDS.toMillis((span.endedNs == 0 ? nowNs : span.endedNs) - span.beganNs);
+        final boolean fits = shown.excess(job.names().count(), job.names().bytes()).isEmpty();
+        final Counters counters = fits ? PackedCounters.sum(job) : Counters.NONE;
+        final List<String> warnings = Stream.concat(fits ? Stream.empty() : Stream.of(UNSHOWN), warnings(job).stream())
+            .toList();
         return new JobStatus(job.id(), job.submit().spec().decode().name(), job.ended(), "",
             phase(job, TaskKind.MAP, nowNs), phase(job, TaskKind.REDUCE, nowNs), job.losses(),
-            workers(job), ageMs, etaMs(job, ageMs), skipped(job), counters(job), warnings(job), "", job.input())
+            workers(job), ageMs, etaMs(job, ageMs), skipped(job), counters, warnings, "", job.input())
             .withReport(lacksWorkers(job, nowNs) ? OLDER_WORKERS : job.message());
-    }
-
-    /** Only an earlier version let a job have more counters than a message holds. They would also fill the heap. */
-    private static Counters counters(JobState job) {
-        return CounterLimit.WIDEST.excess(job.names().count(), job.names().bytes()).isPresent() ? Counters.NONE
-            : PackedCounters.sum(job);
     }
 
     /** Notes that a worker asks for a task. */

@@ -11,32 +11,33 @@ import io.balsa.mapreduce.JobSpec;
 /**
  * Limits the counters of a job, alike on all engines.
  *
- * @param most how many names all tasks together may use
+ * @param most      how many names all tasks together may use
+ * @param mostBytes of those names, in UTF-8
  */
-public record CounterLimit(int most) {
-    /** The limit of a job without commands: what a list in a message can count. */
-    public static final CounterLimit WIDEST = new CounterLimit(65_534);
+public record CounterLimit(int most, long mostBytes) {
+    /** Leaves only the heap as a bound. */
+    public static final CounterLimit NONE = new CounterLimit(Integer.MAX_VALUE, Long.MAX_VALUE);
+    /** What a status holds when it travels as a message. */
+    public static final CounterLimit MESSAGE = new CounterLimit(65_534, 2 << 20);
 
     private static final String SETTING = "mapreduce.job.counters.max";
     private static final String HADOOPS = "120";
-    /** The names, in UTF-8, must fit one status beside the rest. */
-    private static final int MOST_BYTES = 2 << 20;
 
     /**
-     * Returns Hadoop's limit for a job of commands that follows its rules, else {@link #WIDEST}.
+     * Returns Hadoop's limit for a job of commands that follows its rules, else {@link #NONE}.
      *
      * @throws InvalidJobException if the job's setting is no such limit
      */
     public static CounterLimit of(JobSpec spec) {
         if (!spec.followsHadoop() || (spec.mapperCommand().isEmpty() && spec.reducerCommand().isEmpty())) {
-            return WIDEST;
+            return NONE;
         }
         final String most = spec.options().getOrDefault(SETTING, HADOOPS).strip();
-        if (!most.matches("\\d{1,5}") || Integer.parseInt(most) > WIDEST.most) {
+        if (!most.matches("\\d{1,5}") || Integer.parseInt(most) > MESSAGE.most) {
             throw new InvalidJobException(SETTING + " of job " + spec.name() + " is no number of counters; give 0 to "
-                + WIDEST.most);
+                + MESSAGE.most);
         }
-        return new CounterLimit(Integer.parseInt(most));
+        return new CounterLimit(Integer.parseInt(most), MESSAGE.mostBytes);
     }
 
     /** Returns the bytes that a name takes of the limit. */
@@ -48,10 +49,10 @@ public record CounterLimit(int most) {
     public Optional<String> excess(int names, long bytes) {
         if (names > most) {
             return Optional.of("the job has more than " + most + " counters; emit such figures as pairs"
-                + (most < WIDEST.most ? ", or raise -D " + SETTING : ""));
+                + (most < MESSAGE.most ? ", or raise -D " + SETTING : ""));
         }
-        return bytes <= MOST_BYTES ? Optional.empty() : Optional.of("the names of the job's counters take more than "
-            + (MOST_BYTES >> 20) + " MiB; shorten them, or emit such figures as pairs");
+        return bytes <= mostBytes ? Optional.empty() : Optional.of("the names of the job's counters take more than "
+            + (mostBytes >> 20) + " MiB; shorten them, or emit such figures as pairs");
     }
 
     /**

@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -23,6 +25,7 @@ import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Sums;
 import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
@@ -188,8 +191,38 @@ final class ReportsTest {
         submit(JOB, 200, Play.spec(1, false));
         final Request.Done first = counting(claim(), LONG, 500);
         assertEquals(Answer.Heard.ACCEPTED, ask(first));
-        assertEquals(Answer.Heard.STALE, ask(counting(claim(), "other" + LONG, 1000)));
+        ask(counting(claim(), "other" + LONG, 1000));
+        assertEquals(1, job(JOB).maps().get(1).failures());
         assertEquals(Answer.Heard.ACCEPTED, ask(first));
+    }
+
+    @Test
+    void aWorkerKeepsTheFilesOfAResultWhoseCopyMayFindRoom() {
+        submit(JOB, 1, Play.spec(1, false));
+        submit(2, 3000, Play.spec(1, false));
+        final Request.Done done = counting(claim(), LONG, 500);
+        assertEquals(List.of(Answer.Heard.ACCEPTED, Answer.Heard.ACCEPTED), List.of(ask(done), ask(done)));
+        assertEquals(1, job(JOB).maps().get(0).failures());
+
+        ask(new Request.Cancel(2));
+        replica.propose(new Request.Forget(2), answer -> {});
+        ask(done);
+        assertTrue(job(JOB).task(done.attempt()).isWonBy(done.attempt()));
+    }
+
+    @Test
+    void aStoredJobWithMoreCountersThanAMessageHoldsIsPublishedWithAWarning() {
+        submit(JOB, 1, Play.commands(Map.of()));
+        replica.propose(counting(claim(), "n", 70_000), answer -> {});
+        replica.propose(counting(claim(), "n", 1), answer -> {});
+        assertEquals(Optional.empty(), Reports.excess(job(JOB)));
+
+        final List<Answer> sent = new ArrayList<>();
+        coordinator.handler().onRequest(RequestCodec.encode(new Request.Look(JOB)),
+            bytes -> sent.add(AnswerCodec.decode(bytes)));
+        final JobStatus status = assertInstanceOf(Answer.Seen.class, sent.getFirst()).jobs().getFirst();
+        assertEquals(Counters.NONE, status.counters());
+        assertTrue(status.warnings().getFirst().startsWith("the job's counters are left out"));
     }
 
     @Test
