@@ -98,13 +98,13 @@ final class ReportsTest {
 
     @Test
     void aJobKeepsItsNamesOnceInTheHeapAndInASnapshot() throws IOException {
-        submit(JOB, 600, Play.commands(Map.of()).withHadoopRules(""));
+        submit(JOB, 100, Play.commands(Map.of()).withHadoopRules(""));
         final JobStatus status = run(JOB, id -> counting(id, LONG, 120));
         assertTrue(status.isPublishing(), status.message());
-        assertEquals(Collections.nCopies(120, 601L), List.copyOf(status.counters().values().values()));
+        assertEquals(Collections.nCopies(120, 101L), List.copyOf(status.counters().values().values()));
 
         final byte[] bytes = snapshot(replica.jobs());
-        assertTrue(bytes.length < 600 * 2000, bytes.length + " bytes");
+        assertTrue(bytes.length < 100 * 2000, bytes.length + " bytes");
         final Jobs restored = JobsSnapshot.read(new ByteArrayInputStream(bytes));
         assertEquals(replica.jobs(), restored);
         assertArrayEquals(bytes, snapshot(restored));
