@@ -41,13 +41,12 @@ final class LineProtocol {
 
     /** Cuts the output of a mapper or a combiner into lines. */
     Command.Output lines(String command, OutputLines.Receiver receiver) {
-        return withLineEnds(new OutputLines(command, spec.taskMemory() / 4, receiver), spec.reduces() == 0);
+        return withLineEnds(new OutputLines(command, spec.taskMemory() / 4, receiver));
     }
 
-    /** A job that reads raw bytes may also write them, so its outputs stay as they are. */
-    private Command.Output withLineEnds(Command.Output next, boolean last) {
-        final boolean raw = last && spec.encoding().equals(JobSpec.NO_ENCODING);
-        return spec.followsHadoop() && !raw ? new LineEnds(next) : next;
+    /** A job that reads raw bytes may also write them, so a carriage return is data there. */
+    private Command.Output withLineEnds(Command.Output next) {
+        return spec.followsHadoop() && !spec.encoding().equals(JobSpec.NO_ENCODING) ? new LineEnds(next) : next;
     }
 
     /** Emits a line of the mapper. Without reduces the whole line is the key, so that it reaches the output. */
@@ -153,12 +152,12 @@ final class LineProtocol {
     /** Passes the reducer's lines on to the output. Only lines that get another separator must fit in memory. */
     Command.Output fromReducer(String command, Command.Output output) {
         if (identityReducer || rules.reducer().separator().equals(rules.toOutput())) {
-            return withLineEnds(output, true);
+            return withLineEnds(output);
         }
         return withLineEnds(new OutputLines(command, spec.taskMemory() / 4, (line, from, to) -> {
             joinForOutput(rules.reducer(), line, from, to);
             joined.append('\n');
             output.take(Arrays.copyOf(joined.array(), joined.length()));
-        }), true);
+        }));
     }
 }

@@ -96,8 +96,8 @@ final class StreamingTest {
 
     @Test
     void aKeyEndsAtTheFirstTabAndAllOtherBytesPass() throws Exception {
-        assertEquals("\t\n\tno key\nb\t2\t\u00ff\nb\t1\nb\u0000\t \nno tab\t\nz\tlast\n",
-            output(job("cat; printf 'z\\tlast'", "cat", "b\t2\t\u00ff\nno tab\nb\u0000\t \n\n\tno key\nb\t1")
+        assertEquals("\t\n\tno key\nb\t2\t\u00ff\nb\t1\nb\u0000\t\r \nno tab\t\nz\tlast\n",
+            output(job("cat; printf 'z\\tlast'", "cat", "b\t2\t\u00ff\nno tab\nb\u0000\t\r \n\n\tno key\nb\t1")
                 .encoding(JobSpec.NO_ENCODING)));
     }
 
