@@ -62,6 +62,11 @@ public record KeyPart(Separator separator, int firstField, int firstByte, int la
                 order.contains("r"));
     }
 
+    boolean endsBeforeItStarts() {
+        return lastField != 0
+            && (lastField < firstField || (lastField == firstField && lastByte != 0 && lastByte < firstByte));
+    }
+
     /** Returns the index of the part's first byte, or {@link #MISSING}. */
     public int from(byte[] key, int keyFrom, int keyTo) {
         final long first = (long) startOf(firstField, key, keyFrom, keyTo) + firstByte - 1;

@@ -102,7 +102,12 @@ public record KeyRules(boolean keyValueInput, Cut mapper, Separator toReducer, C
             throw Setting.COMPARATOR.wrong(options, "but Hadoop's classes do not run here; give "
                 + "org.apache.hadoop.mapred.lib.KeyFieldBasedComparator, or leave it out");
         }
-        return checked(parts(Setting.COMPARATOR_OPTIONS, options), options);
+        final List<KeyPart> parts = parts(Setting.COMPARATOR_OPTIONS, options);
+        if (parts.stream().anyMatch(part -> part.numeric() && part.endsBeforeItStarts())) {
+            throw Setting.COMPARATOR_OPTIONS.wrong(options,
+                "in which a number ends before it starts; give its first and last field, as in -k2,2n");
+        }
+        return checked(parts, options);
     }
 
     private static List<KeyPart> parts(Setting setting, Map<String, String> options) {

@@ -38,7 +38,13 @@ final class SortKeys {
         }
     }
 
+    /** Hadoop puts a part that ends before it starts ahead of all texts, in the order of its negative length. */
     private static void appendText(byte[] key, int from, int to, ByteBuilder out) {
+        if (to < from) {
+            out.append(NEGATIVE);
+            appendLength(to - from, out);
+            return;
+        }
         out.append(PRESENT);
         for (int at = from; at < to; at++) {
             out.append(key[at]);
@@ -69,14 +75,18 @@ final class SortKeys {
         }
         out.append(negative ? NEGATIVE : PRESENT);
         final int magnitude = out.length();
-        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            out.append((point - whole) >>> shift);
-        }
+        appendLength(point - whole, out);
         out.append(key, whole, point - whole);
         out.append(key, fraction, end - fraction);
         out.append(0);
         if (negative) {
             invert(out, magnitude);
+        }
+    }
+
+    private static void appendLength(int length, ByteBuilder out) {
+        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+            out.append(length >>> shift);
         }
     }
 

@@ -142,6 +142,9 @@ final class HadoopOptionsTest {
             + "-D mapred.text.key.partitioner.options=";
         Stream.of("-k0", "-rn", "-k1,1g", "1,1").forEach(wrong -> isRefused(parts + wrong, "from '" + wrong + "' on"));
         isRefused(parts + "-k1,2 -D map.output.key.field.separator=::", "give a separator of one byte");
+        final String order = "-mapper cat -D mapred.output.key.comparator.class=" + LIB + "KeyFieldBasedComparator "
+            + "-D mapred.text.key.comparator.options=";
+        Stream.of("-k2,1n", "-k1.3n,1.2").forEach(wrong -> isRefused(order + wrong, "ends before it starts"));
     }
 
     @Test

@@ -134,6 +134,15 @@ final class KeyFieldsTest {
         assertEquals("b\t1\na\nc\n", output(job("x").reducerCommand(returns)));
         assertEquals("b\t1\na\nc\n", output(job("x").mapperCommand(returns).reduces(0)));
         assertEquals("b\t1\r\na\rc\r\n", output(job("x").reducerCommand(returns).encoding(JobSpec.NO_ENCODING)));
+        assertEquals("a\rc\r\t\nb\t1\r\n",
+            output(job("x").mapperCommand(returns).combinerCommand("cat").encoding(JobSpec.NO_ENCODING)));
+    }
+
+    /** The manual names both as differences from Hadoop, which gives "0" and two lines. */
+    @Test
+    void anEmptyFileStartsNoMapperAndAFileNamedTwiceIsReadOnce() throws Exception {
+        assertEquals("", output(job("").mapperCommand("echo 0")));
+        assertEquals("a\t\n", output(job("a").input(dir.resolve("in").toString())));
     }
 
     @Test
@@ -165,7 +174,8 @@ final class KeyFieldsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"-n | -10 -9.5 -9.25 -9 -.1 0 .01 0.1 1 1.05 1.5 09 10 99999999999999999999",
         "-nr | 10 9 0 -1", "-r | b ab a", "-k2,2 | z y__1 x_a_2 w_a\u0000 v_ab u_\u00ff", "-k2,2r | x_ab y_a z",
-        "-k1.2,1.3 | zaaz yaba", "-r -k1,1n -k 2 | 2_b 2_a 10_c", "-k2n,2 -k1,1r | b_1 a_1 c_2"})
+        "-k1.2,1.3 | zaaz yaba", "-r -k1,1n -k 2 | 2_b 2_a 10_c", "-k2n,2 -k1,1r | b_1 a_1 c_2",
+        "-k1.5,1 | abc _xxxxx a_xxxx ab_xxx abcd_x abcde", "-k3,1r | a__z a_b_y a_bb_x a"})
     void sortKeysAscend(String order, String keys) {
         final KeyRules rules = KeyRules.of(options(COMPARATOR, ORDER + order, "map.output.key.field.separator=_"));
         byte[] before = {};
