@@ -39,7 +39,11 @@ public record KeyRules(boolean keyValueInput, Cut mapper, Separator toReducer, C
         }
     }
 
-    /** @throws IllegalArgumentException which names a wrong setting */
+    /**
+     * Reads the rules from a job's options.
+     *
+     * @throws IllegalArgumentException which names a wrong setting
+     */
     public static KeyRules of(Map<String, String> options) {
         return new KeyRules(keyValueInput(options), cut(Setting.MAP_SEPARATOR, Setting.MAP_KEY_FIELDS, options),
             separator(Setting.REDUCE_INPUT_SEPARATOR, options),

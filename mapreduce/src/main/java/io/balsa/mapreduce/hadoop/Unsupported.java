@@ -72,7 +72,11 @@ public final class Unsupported {
         return RULES.stream().anyMatch(rule -> rule.names().matcher(option).matches());
     }
 
-    /** @throws IllegalArgumentException which names the first such setting */
+    /**
+     * Refuses the settings that would change a result and are not heeded.
+     *
+     * @throws IllegalArgumentException which names the first such setting
+     */
     public static void refuse(Map<String, String> options) {
         options.forEach((option, value) -> {
             for (final Rule rule : RULES) {

@@ -9,6 +9,8 @@ import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.InputRecord;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
+import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.task.Split;
 
 /**
  * Writes records to the mapper's command and emits its lines by the {@link LineProtocol}. With a combiner, the lines
@@ -22,7 +24,7 @@ final class CommandMapper implements ByteMapper {
     private final LineProtocol protocol;
     private final boolean combines;
     private ByteOutput output;
-    private String file = "";
+    private Split split;
     private Command mapper;
     private Command sort;
     private Command combiner;
@@ -34,12 +36,17 @@ final class CommandMapper implements ByteMapper {
         combines = spec.combinerCommand().isPresent() && spec.reduces() > 0;
     }
 
+    /** Each split of a map has a mapper of its own. */
+    @Override
+    public void open(TaskContext context) {
+        split = commands.beginSplit();
+    }
+
     @Override
     public void map(InputRecord record, ByteOutput pairs) throws IOException {
         output = pairs;
-        if (!record.file().equals(file)) {
-            commands.beginSplit(record);
-            begin(record.file());
+        if (mapper == null) {
+            begin();
         }
         final int end = record.offset() + record.length();
         mapper.write(record.array(), record.offset(), record.length());
@@ -51,10 +58,8 @@ final class CommandMapper implements ByteMapper {
         }
     }
 
-    private void begin(String next) throws IOException {
-        if (mapper != null) {
-            commands.finish(mapper);
-        } else if (combines) {
+    private void begin() throws IOException {
+        if (combines) {
             final String command = spec.combinerCommand().orElseThrow();
             final String name = commands.name("combiner", command);
             combiner = commands.start(name, command, Map.of(), output, protocol.lines(name, this::combined));
@@ -62,7 +67,7 @@ final class CommandMapper implements ByteMapper {
                 Map.of("TMPDIR", commands.spills().toString()), output,
                 protocol.fromSort(combiner));
         }
-        file = next;
+        final String file = split.file();
         final String uri = Locations.isLocal(file) ? "file:" + file : file;
         final String command = spec.mapperCommand().orElseThrow();
         final String name = commands.name(file + ": mapper", command);
@@ -83,8 +88,11 @@ final class CommandMapper implements ByteMapper {
     }
 
     @Override
-    public void close(ByteOutput pairs) {
+    public void close(ByteOutput pairs) throws IOException {
         output = pairs;
+        if (mapper == null && split.from() == 0 && spec.followsHadoop()) {
+            begin(); // a command may write something for an empty file, as wc does
+        }
         if (mapper != null) {
             commands.finish(mapper);
         }

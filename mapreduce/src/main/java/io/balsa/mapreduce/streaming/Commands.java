@@ -6,12 +6,12 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.balsa.mapreduce.InputRecord;
 import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskContext;
@@ -32,6 +32,7 @@ public final class Commands implements AutoCloseable {
     private final boolean map;
     private final int task;
     private final TaskControl control;
+    private final Iterator<Split> splits;
     private final TaskVariables variables;
     private final List<Command> running = new ArrayList<>();
     // Null until a command starts.
@@ -46,7 +47,8 @@ public final class Commands implements AutoCloseable {
         this.map = map;
         this.task = task;
         this.control = control;
-        variables = new TaskVariables(spec, jobId, map, task, attempt, splits);
+        this.splits = splits.iterator();
+        variables = new TaskVariables(spec, jobId, map, task, attempt);
     }
 
     public static Commands ofMap(JobSpec spec, long jobId, int map, int attempt, List<Split> splits,
@@ -73,9 +75,11 @@ public final class Commands implements AutoCloseable {
         return (map ? "map " : "reduce ") + task + " of job " + spec.name();
     }
 
-    /** Describes the split of this record to the commands that start from now on. */
-    void beginSplit(InputRecord first) {
-        variables.beginSplit(first);
+    /** Returns the map's next split, and describes it to the commands that start from now on. */
+    Split beginSplit() {
+        final Split split = splits.next();
+        variables.beginSplit(split);
+        return split;
     }
 
     /** @param more variables for this command alone */

@@ -3,16 +3,12 @@ package io.balsa.mapreduce.streaming;
 import java.io.File;
 import java.net.URL;
 import java.security.CodeSource;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 import io.balsa.aeron.ClusterKey;
-import io.balsa.mapreduce.InputRecord;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.task.Split;
@@ -30,25 +26,18 @@ final class TaskVariables {
     private final boolean map;
     private final int task;
     private final int attempt;
-    private final Map<String, List<Split>> splitsByFile;
     private final Map<String, String> ofSplit = new HashMap<>();
 
-    /** @param splits what a map reads */
-    TaskVariables(JobSpec spec, long jobId, boolean map, int task, int attempt, List<Split> splits) {
+    TaskVariables(JobSpec spec, long jobId, boolean map, int task, int attempt) {
         this.spec = spec;
         this.jobId = jobId;
         this.map = map;
         this.task = task;
         this.attempt = attempt;
-        splitsByFile = spec.mapperCommand().isEmpty() ? Map.of()
-            : splits.stream().collect(Collectors.groupingBy(Split::file));
     }
 
-    /** Describes the split of this record to the commands that start from now on. */
-    void beginSplit(InputRecord first) {
-        final List<Split> ofFile = splitsByFile.get(first.file());
-        final Split split = ofFile.stream().filter(each -> each.from() <= first.position())
-            .max(Comparator.comparingLong(Split::from)).orElseGet(ofFile::getFirst);
+    /** Describes a split to the commands that start from now on. */
+    void beginSplit(Split split) {
         final String uri = Locations.isLocal(split.file()) ? "file:" + split.file() : split.file();
         put(ofSplit, uri, "mapreduce_map_input_file", "map_input_file");
         put(ofSplit, split.from(), "mapreduce_map_input_start", "map_input_start");
