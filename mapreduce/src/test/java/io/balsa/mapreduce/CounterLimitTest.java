@@ -66,6 +66,8 @@ final class CounterLimitTest {
     void theCommandsOfAJobShareHadoopsLimit() throws Exception {
         assertFails("more than 120 counters; emit such figures as pairs, or raise -D " + SETTING,
             List.of(() -> MapReduce.run(commands(61)), () -> MapReduce.runSequentially(commands(61))));
+        assertFails("reports more than 120 counters; emit such figures as pairs, or raise -D " + SETTING,
+            List.of(() -> MapReduce.run(commands(121))));
         assertEquals(120, MapReduce.run(commands(60)).counters().values().size());
         assertEquals(300, MapReduce.run(commands(150).option(SETTING, "300")).counters().values().size());
     }

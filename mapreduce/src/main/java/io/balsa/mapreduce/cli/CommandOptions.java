@@ -1,18 +1,24 @@
 package io.balsa.mapreduce.cli;
 
 import java.io.File;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Describes a job of shell commands. */
 final class CommandOptions {
     private static final String UNCHANGED = "cat";
     private static final String NO_REDUCER = "org.apache.hadoop.mapred.lib.IdentityReducer";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec jobCommand;
 
     @Option(names = "--mapper", paramLabel = "CMD", description = "a shell command that reads lines and "
         + "writes KEY<tab>VALUE lines, as in Hadoop Streaming (default with --reducer: cat)")
@@ -27,13 +33,13 @@ final class CommandOptions {
     private String reducer;
 
     // As second names, Hadoop's spellings would replace the usual ones in the help's synopsis.
-    @Option(names = "-mapper", hidden = true)
+    @Option(names = "-mapper", paramLabel = "CMD", hidden = true)
     private String hadoopsMapper;
 
-    @Option(names = "-combiner", hidden = true)
+    @Option(names = "-combiner", paramLabel = "CMD", hidden = true)
     private String hadoopsCombiner;
 
-    @Option(names = "-reducer", hidden = true)
+    @Option(names = "-reducer", paramLabel = "CMD", hidden = true)
     private String hadoopsReducer;
 
     boolean areGiven() {
@@ -41,12 +47,44 @@ final class CommandOptions {
             .anyMatch(Objects::nonNull);
     }
 
-    Job job() {
+    Job job(HadoopOptions hadoop) {
         final Job job = Job.named("streaming")
-            .mapperCommand(HadoopOptions.either("--mapper", mapper, "-mapper", hadoopsMapper).orElse(UNCHANGED))
-            .reducerCommand(HadoopOptions.either("--reducer", reducer, "-reducer", hadoopsReducer).orElse(NO_REDUCER));
-        HadoopOptions.either("--combiner", combiner, "-combiner", hadoopsCombiner).ifPresent(job::combinerCommand);
+            .mapperCommand(command("-mapper", mapper, hadoopsMapper, hadoop).orElse(UNCHANGED))
+            .reducerCommand(command("-reducer", reducer, hadoopsReducer, hadoop).orElse(NO_REDUCER));
+        command("-combiner", combiner, hadoopsCombiner, hadoop).ifPresent(job::combinerCommand);
         return job;
+    }
+
+    private static Optional<String> command(String name, String own, String hadoops, HadoopOptions hadoop) {
+        return HadoopOptions.either("-" + name, own, name, hadoops)
+            .map(command -> hadoops == null ? command : hadoop.withShippedProgram(command));
+    }
+
+    /** Refuses a word behind a command, which would become an input. With two dashes that stays valid, and warns. */
+    void checkQuotes() {
+        final List<String> words = jobCommand.commandLine().getParseResult().expandedArgs();
+        for (int at = 0; at < words.size(); at++) {
+            final String option = words.get(at).split("=", 2)[0];
+            final int next = at + (words.get(at).contains("=") ? 1 : 2);
+            if (option.matches("--?(mapper|combiner|reducer)") && next < words.size()
+                && !words.get(next).startsWith("-")) {
+                final String what = words.get(next) + " follows the command of " + option;
+                if (!option.startsWith("--")) {
+                    throw new IllegalArgumentException(what + "; remove it, or quote the whole command");
+                }
+                Main.say("warning: " + what + ", and is read as input; quote the whole command if it belongs there");
+            }
+        }
+    }
+
+    /** Warns of the commands that a job without reduces leaves out. */
+    static void warnOfUnusedCommands(JobSpec spec) {
+        if (spec.reduces() == 0) {
+            Stream.of(spec.combinerCommand().map(command -> "combiner"),
+                spec.reducerCommand().filter(command -> !command.equals(UNCHANGED)).map(command -> "reducer"))
+                .flatMap(Optional::stream).forEach(role -> Main.say("warning: the " + role
+                    + " does not run in a job with 0 reduces; give 1 or more, or leave it out"));
+        }
     }
 
     /** Warns of a script that was not given as a side file: a command does not run in the user's folder. */

@@ -1,5 +1,7 @@
 package io.balsa.mapreduce.cli;
 
+import java.io.File;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Takes the options of Hadoop Streaming. The manual lists them, so the help leaves them out. */
+/** Takes the options of Hadoop Streaming. The help only names them, and the manual has their rules. */
 final class HadoopOptions {
     /** Options that are only there to be refused, with the reason. */
     private static final Map<String, String> REFUSED = Map.ofEntries(
@@ -30,38 +32,42 @@ final class HadoopOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    @Option(names = "-input", arity = "1..*", hidden = true)
+    @Option(names = "-input", paramLabel = "GLOB", arity = "1..*", hidden = true)
     private List<String> inputs = List.of();
 
-    @Option(names = "-output", hidden = true)
+    @Option(names = "-output", paramLabel = "DIR", hidden = true)
     private String output;
 
-    @Option(names = "-numReduceTasks", hidden = true)
+    @Option(names = "-numReduceTasks", paramLabel = "R", hidden = true)
     private Integer reduces;
 
-    @Option(names = {"-file", "-files", "-cacheFile"}, arity = "1..*", hidden = true)
+    @Option(names = "-file", paramLabel = "FILE", arity = "1..*", hidden = true)
+    private List<String> shipped = List.of();
+
+    @Option(names = {"-files", "-cacheFile"}, paramLabel = "FILE", arity = "1..*", hidden = true)
     private List<String> files = List.of();
 
     @Option(names = "-cmdenv", paramLabel = "NAME=VALUE", description = "a variable for the commands; may be repeated. "
-        + "Hadoop Streaming's other options work too, or are refused by name: see docs/mapreduce.md")
+        + "Hadoop Streaming's -input, -output, -mapper, -combiner, -reducer, -file, -files, -numReduceTasks, "
+        + "-partitioner, -inputformat and -jobconf work too; for the rest see docs/mapreduce.md")
     private Map<String, String> variables = new LinkedHashMap<>();
 
     @Option(names = "-jobconf", paramLabel = "NAME=VALUE", hidden = true)
     private Map<String, String> jobconf = new LinkedHashMap<>();
 
-    @Option(names = "-partitioner", hidden = true)
+    @Option(names = "-partitioner", paramLabel = "CLASS", hidden = true)
     private String partitioner;
 
-    @Option(names = "-inputformat", hidden = true)
+    @Option(names = "-inputformat", paramLabel = "CLASS", hidden = true)
     private String inputFormat;
 
-    @Option(names = "-outputformat", hidden = true)
+    @Option(names = "-outputformat", paramLabel = "CLASS", hidden = true)
     private String outputFormat;
 
-    @Option(names = "-io", hidden = true)
+    @Option(names = "-io", paramLabel = "FORMAT", hidden = true)
     private String io;
 
-    @Option(names = {"-fs", "-dfs"}, hidden = true)
+    @Option(names = {"-fs", "-dfs"}, paramLabel = "URI", hidden = true)
     private String fileSystem;
 
     /** These change only what Hadoop itself prints. */
@@ -88,7 +94,24 @@ final class HadoopOptions {
     }
 
     List<String> files() {
-        return files.stream().flatMap(list -> atCommas(list).stream()).toList();
+        return Stream.concat(shipped.stream(), files.stream()).flatMap(list -> atCommas(list).stream()).toList();
+    }
+
+    /** Returns a command that runs the task's copy if its first word is a path to a {@code -file}, as on Hadoop. */
+    String withShippedProgram(String shellCommand) {
+        final String program = shellCommand.split(" ", 2)[0];
+        return shipped.stream().flatMap(list -> atCommas(list).stream())
+            .filter(file -> program.contains("/") && isSameFile(file, program)).findFirst()
+            .map(file -> "./" + new File(file).getName() + shellCommand.substring(program.length()))
+            .orElse(shellCommand);
+    }
+
+    private static boolean isSameFile(String one, String other) {
+        try {
+            return new File(one).getCanonicalPath().equals(new File(other).getCanonicalPath());
+        } catch (final IOException e) {
+            return false; // a word of a command need not be a path
+        }
     }
 
     /** Cuts a list at its commas, except those in the braces of a glob. */
@@ -121,10 +144,13 @@ final class HadoopOptions {
     /** Returns the value of an option that has two spellings, each null if it was not given. */
     static <T> Optional<T> either(String name, T value, String otherName, T other) {
         if (value != null && other != null && !value.equals(other)) {
-            throw new IllegalArgumentException(name + " " + value + " contradicts " + otherName + " " + other
-                + "; leave out one of the two");
+            throw contradiction(name + " " + value, otherName + " " + other);
         }
         return Optional.ofNullable(value == null ? other : value);
+    }
+
+    private static IllegalArgumentException contradiction(String one, String other) {
+        return new IllegalArgumentException(one + " contradicts " + other + "; leave out one of the two");
     }
 
     Map<String, String> variables() {
@@ -134,8 +160,8 @@ final class HadoopOptions {
     /** Returns the settings of {@code -D} together with those for which Hadoop's options stand. */
     Map<String, String> settings(Map<String, String> defined) {
         final Map<String, String> all = new LinkedHashMap<>(defined);
-        jobconf.forEach((name, value) -> add(all, name, "-jobconf", value));
-        shortForms().forEach(form -> add(all, form.setting(), form.option(), form.value()));
+        jobconf.forEach((name, value) -> add(all, name, "-jobconf " + name + "=", value));
+        shortForms().forEach(form -> add(all, form.setting(), form.option() + " ", form.value()));
         return all;
     }
 
@@ -151,8 +177,11 @@ final class HadoopOptions {
             .filter(form -> form.value() != null).toList();
     }
 
-    private static void add(Map<String, String> settings, String name, String option, String value) {
-        either("-D " + name, settings.get(name), option, value).ifPresent(agreed -> settings.put(name, agreed));
+    private static void add(Map<String, String> settings, String name, String beforeValue, String value) {
+        final String earlier = settings.putIfAbsent(name, value);
+        if (earlier != null && !earlier.equals(value)) {
+            throw contradiction("-D " + name + "=" + earlier, beforeValue + value);
+        }
     }
 
     /** Names the option in a refusal of the setting that it stands for. */

@@ -19,6 +19,7 @@ import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.ContextLoader;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.hadoop.IdleSettings;
 import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.samples.Samples;
 import picocli.CommandLine.Mixin;
@@ -135,7 +136,9 @@ final class JobOptions {
     @SuppressWarnings("try") // the context is only to be closed
     private Job define(ClassLoader loader) {
         if (commands.areGiven()) {
-            return job == null ? commands.job() : commands.job().input(requireFile(job));
+            final Job defined = job == null ? commands.job(hadoop) : commands.job(hadoop).input(requireFile(job));
+            commands.checkQuotes();
+            return defined;
         }
         if (job == null) {
             throw new IllegalArgumentException("no job is given; name a sample or a class, or give --mapper");
@@ -221,6 +224,11 @@ final class JobOptions {
             throw new InvalidJobException(hadoop.translate(e.getMessage()), e);
         }
         CommandOptions.warnOfFilesLeftHere(spec);
+        CommandOptions.warnOfUnusedCommands(spec);
+        if (!isOwnJob()) {
+            IdleSettings.in(spec.options(), spec.combinerCommand().isPresent())
+                .forEach(warning -> Main.say("warning: " + warning));
+        }
         if (asked.isPresent() && asked.get() != spec.reduces()) {
             Main.say("job " + spec.name() + " needs all its pairs in one reduce; --reduces " + asked.get()
                 + " is not used");

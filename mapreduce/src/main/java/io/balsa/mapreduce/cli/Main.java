@@ -80,7 +80,8 @@ public final class Main implements Runnable {
     }
 
     private static int onMistake(ParameterException mistake, String[] args) {
-        final String what = String.valueOf(mistake.getMessage()).lines().findFirst().orElse("wrong command line");
+        final String what = String.valueOf(mistake.getMessage()).lines().findFirst().orElse("wrong command line")
+            .replace("for option option ", "for option "); // picocli doubles the word
         say(what + "; '" + mistake.getCommandLine().getCommandSpec().qualifiedName() + " --help' tells more");
         return ExitStatus.USAGE;
     }

@@ -104,7 +104,7 @@ public final class Publication {
         try {
             beyond(folder, reduces).ifPresent(name -> {
                 throw new InvalidJobException(folder.locate("") + " holds " + name
-                    + " of a job with more reduces; remove it, or choose another folder");
+                    + " of a job with more reduces; remove all mr-out-* there, or choose another folder");
             });
         } catch (final IOException e) {
             throw new InvalidJobException("output " + folder.locate("") + " cannot be used: " + Reason.of(e), e);

@@ -14,6 +14,7 @@ public enum Setting {
     ATTEMPTS("mapreduce.map.maxattempts mapred.map.max.attempts mapreduce.reduce.maxattempts "
         + "mapred.reduce.max.attempts"),
     LEAST_SPLIT("mapreduce.input.fileinputformat.split.minsize mapred.min.split.size"),
+    COUNTERS("mapreduce.job.counters.max"),
     EXIT_IS_FAILURE("stream.non.zero.exit.is.failure"),
     REPORTER_PREFIX("stream.stderr.reporter.prefix"),
     INPUT_FORMAT("mapred.input.format.class mapreduce.job.inputformat.class mapreduce.inputformat.class"),
@@ -41,7 +42,7 @@ public enum Setting {
         return Stream.of(values()).flatMap(Setting::names).anyMatch(option::equals) || Unsupported.has(option);
     }
 
-    private Stream<String> names() {
+    Stream<String> names() {
         return Stream.of(names.split(" "));
     }
 
@@ -73,8 +74,9 @@ public enum Setting {
             } catch (final NumberFormatException e) {
                 // refused like a number out of bounds
             }
+            final String unit = this == TASK_TIMEOUT ? " milliseconds" : this == LEAST_SPLIT ? " bytes" : "";
             throw wrong(options, "which is out of range; give a whole number "
-                + (most >= Integer.MAX_VALUE ? "of at least " + least : "from " + least + " to " + most));
+                + (most >= Integer.MAX_VALUE ? "of at least " + least : "from " + least + " to " + most) + unit);
         });
     }
 

@@ -338,8 +338,7 @@ final class Command {
     private void requireSuccess() {
         requireAcceptedStatus();
         if (errors.counters().size() > rules.mostCounters()) {
-            throw failed("reports more than " + rules.mostCounters() + " counters; emit such figures as pairs",
-                "", null);
+            throw failed(rules.excessOfCounters(), "", null);
         }
     }
 

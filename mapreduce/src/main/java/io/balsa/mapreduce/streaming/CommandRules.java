@@ -43,6 +43,13 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
             .map(script -> ": the #! line of " + script + " ends with CR LF; save the script with Unix line ends");
     }
 
+    /** Says that a command has passed {@link #mostCounters}, and what to do. */
+    String excessOfCounters() {
+        final boolean canRise = hadoop && mostCounters < CounterLimit.MESSAGE.most();
+        return "reports more than " + mostCounters + " counters; emit such figures as pairs"
+            + (canRise ? ", or raise -D " + Setting.COUNTERS.presentName() : "");
+    }
+
     private static boolean isFailedStart(int status) {
         return status == NOT_EXECUTABLE || status == NOT_FOUND;
     }

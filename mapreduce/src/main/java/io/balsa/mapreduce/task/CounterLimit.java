@@ -7,6 +7,7 @@ import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.hadoop.Setting;
 
 /**
  * Limits the counters of a job, alike on all engines.
@@ -20,7 +21,7 @@ public record CounterLimit(int most, long mostBytes) {
     /** What a status holds when it travels as a message. */
     public static final CounterLimit MESSAGE = new CounterLimit(65_534, 2 << 20);
 
-    private static final String SETTING = "mapreduce.job.counters.max";
+    private static final String SETTING = Setting.COUNTERS.presentName();
     private static final String HADOOPS = "120";
 
     /**

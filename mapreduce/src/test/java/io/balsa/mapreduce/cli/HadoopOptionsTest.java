@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Each option and setting of Hadoop Streaming is heeded, or refused by its name. */
@@ -131,9 +132,83 @@ final class HadoopOptionsTest {
         -libjars a.jar | -libjars:
         -lazyOutput | -lazyOutput:
         -files a,,b | has an empty name
+        -mapper cat ~/in | /in follows the command of -mapper; remove it, or quote the whole command
+        -reducer=cat ~/in | /in follows the command of -reducer
+        -cmdenv FOO | Value for option '-cmdenv'
+        -combiner uniq | '-combiner' (CMD) should be specified only once
+        -D mapreduce.task.timeout=10s | at least 0 milliseconds
+        -D mapred.min.split.size=1m | at least 0 bytes
+        -D mapred.job.name=x -jobconf mapred.job.name=y | -D mapred.job.name=x contradicts -jobconf mapred.job.name=y;
+        -D stream.map.input=text -io rawbytes | -D stream.map.input=text contradicts -io rawbytes;
         """)
     void theRestIsRefusedInOneLine(String options, String text) {
         isRefused("-combiner cat " + options, text);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --reducer cat ~/in | /in follows the command of --reducer, and is read as input
+        -reducer true;exit;./pom.xml | which lacks pom.xml; add it with --file
+        -D mapred.text.key.partitioner.options=-k1,1 | partitioner.options has no effect; add -partitioner
+        -D num.key.fields.for.partition=1 | for.partition has no effect; add -partitioner
+        -D mapreduce.partition.keycomparator.options=-n | has no effect; add -D mapreduce.job.output.key.comparator
+        PARTS=-k1,2 | the partitioner asks for field 2, but a key ends with field 1
+        ORDER=-k3n -D stream.num.map.output.key.fields=2 | give -D stream.num.map.output.key.fields=3
+        -reducer uniq -numReduceTasks 0 | the reducer does not run
+        -combiner uniq -reducer NONE | the combiner does not run
+        -D mapreduce.job.reduce=1 | mapreduce.job.reduce is no setting of Hadoop; did you mean mapreduce.job.reduces?
+        -D mapred.job.nmae=x | did you mean mapred.job.name?
+        -jobconf mapred.task_timeout=1 | did you mean mapred.task.timeout?
+        -D mapreduce.job.counterss.max=1 | did you mean mapreduce.job.counters.max?
+        """)
+    void whatCannotTakeEffectCausesOneWarning(String options, String text) {
+        final List<String> warnings = warnings(options);
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.getFirst().contains(text), warnings::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-numReduceTasks 0", "-D mapreduce.job.maps=2 -D mapred.job.name=x -D mapred.job.id=y",
+        "PARTS=-k1,1 ORDER=-k2,2n -D stream.num.map.output.key.fields=2",
+        "PARTS=-k2,2 -D map.output.key.field.separator=.",
+        "ORDER=-k2,2 -combiner cat -D stream.num.reduce.output.key.fields=2"})
+    void whatMayTakeEffectCausesNone(String options) {
+        assertEquals(List.of(), warnings(options));
+    }
+
+    private List<String> warnings(String options) {
+        final Said said = Said.by(words("run", "-mapper cat " + options
+            .replace("PARTS", "-partitioner " + LIB + "KeyFieldBasedPartitioner -D mapred.text.key.partitioner.options")
+            .replace("ORDER", "-D mapred.output.key.comparator.class=" + LIB + "KeyFieldBasedComparator "
+                + "-D mapred.text.key.comparator.options")));
+        assertEquals(0, said.status(), said.err());
+        return said.err().lines().filter(line -> line.startsWith("mr: warning: ")).toList();
+    }
+
+    @Test
+    void thePathOfAShippedProgramNamesItsCopy() throws IOException {
+        Files.writeString(dir.resolve("map.sh"), "#!/bin/sh\necho $1\n");
+        final Said said = Said.by("run", "-file", dir + "/map.sh", "-mapper", dir + "/./map.sh word",
+            "-numReduceTasks", "0", "-input", dir + "/in", "-output", dir + "/out");
+        assertEquals(0, said.status(), said.err());
+        assertEquals("word\n", Files.readString(dir.resolve("out/mr-out-0")));
+        for (final String options : List.of("-files ~/map.sh -mapper ~/map.sh", "--file ~/map.sh --mapper ~/map.sh")) {
+            assertEquals(dir + "/map.sh", spec(options).mapperCommand().orElseThrow());
+        }
+    }
+
+    @Test
+    void aFolderWithMoreOutputsIsToLoseThemAll() throws IOException {
+        Files.createFile(Files.createDirectory(dir.resolve("out")).resolve("mr-out-3"));
+        final Said said = Said.by(words("run", "-mapper cat -numReduceTasks 1"));
+        assertTrue(said.err().contains("more reduces; remove all mr-out-* there"), said.err());
+    }
+
+    @Test
+    void theHelpNamesHadoopsSpellings() {
+        final String help = Said.by("run", "--help").out();
+        Stream.of(" -input,", " -mapper,", " -files,", " -numReduceTasks,")
+            .forEach(name -> assertTrue(help.contains(name), help));
     }
 
     @Test

@@ -1,0 +1,66 @@
+package io.balsa.mapreduce.hadoop;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds the settings that cannot take effect. Hadoop accepts them, so they cause only warnings. */
+public final class IdleSettings {
+    private IdleSettings() {
+    }
+
+    /**
+     * Returns a warning for each such setting among the options of a valid job.
+     *
+     * @param combines whether a combiner writes keys too, which may have more fields than the mapper's
+     */
+    public static List<String> in(Map<String, String> options, boolean combines) {
+        final KeyRules rules = KeyRules.of(options);
+        final Stream<String> partitioning = Stream.of(Setting.PARTITIONER_OPTIONS, Setting.PARTITIONER_FIELDS)
+            .filter(setting -> rules.partition().isEmpty()).flatMap(setting -> setting.namesIn(options))
+            .map(name -> name + " has no effect; add -partitioner org.apache.hadoop.mapred.lib."
+                + "KeyFieldBasedPartitioner");
+        final Stream<String> sorting = Setting.COMPARATOR_OPTIONS.namesIn(options)
+            .filter(name -> rules.order().isEmpty() && !options.getOrDefault(name, "").isBlank())
+            .map(name -> name + " has no effect; add -D " + Setting.COMPARATOR.presentName()
+                + "=org.apache.hadoop.mapred.lib.KeyFieldBasedComparator");
+        final Stream<String> fields = combines ? Stream.empty()
+            : Stream.concat(beyondKey("partitioner", rules.partition().orElse(List.of()), rules.mapper()),
+                beyondKey("comparator", rules.order(), rules.mapper()));
+        return Stream.of(partitioning, sorting, fields, options.keySet().stream().flatMap(IdleSettings::misspelt))
+            .flatMap(Function.identity()).toList();
+    }
+
+    /** The number of a key's fields is known only if the separator that ends the key also cuts it. */
+    private static Stream<String> beyondKey(String reader, List<KeyPart> parts, KeyRules.Cut cut) {
+        return parts.stream().filter(part -> part.separator().equals(cut.separator()))
+            .map(part -> Math.max(part.firstField(), part.lastField())).filter(field -> field > cut.keyFields())
+            .max(Integer::compare).stream().map(field -> "the " + reader + " asks for field " + field
+                + ", but a key ends with field " + cut.keyFields() + "; give -D "
+                + Setting.MAP_KEY_FIELDS.presentName() + "=" + field);
+    }
+
+    private static Stream<String> misspelt(String option) {
+        return Stream.of(Setting.values()).flatMap(Setting::names)
+            .filter(name -> isOneEditApart(name, option) && !Setting.isKnown(option)).limit(1)
+            .map(name -> option + " is no setting of Hadoop; did you mean " + name + "?");
+    }
+
+    /** An edit adds, drops or replaces a character, or swaps two neighbours. */
+    private static boolean isOneEditApart(String one, String other) {
+        final int shorter = Math.min(one.length(), other.length());
+        int head = 0;
+        while (head < shorter && one.charAt(head) == other.charAt(head)) {
+            head++;
+        }
+        int tail = 0;
+        while (head + tail < shorter
+            && one.charAt(one.length() - 1 - tail) == other.charAt(other.length() - 1 - tail)) {
+            tail++;
+        }
+        final int differing = Math.max(one.length(), other.length()) - head - tail;
+        return differing == 1 || (differing == 2 && one.length() == other.length()
+            && one.charAt(head) == other.charAt(head + 1) && one.charAt(head + 1) == other.charAt(head));
+    }
+}
