@@ -12,6 +12,7 @@ import java.util.Map;
 
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.spi.Levels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,13 +70,15 @@ final class MapOnlyTest {
     }
 
     @Test
+    @Tag("slow")
     void eachOfThePackedFilesOfAMapHasItsOwnCommand() throws Exception {
         final Path in = Files.createDirectory(dir.resolve("in"));
         for (int i = 1000; i < 2100; i++) {
             Files.writeString(in.resolve("f" + i), i < 1002 ? "line\n" : "");
         }
         MapReduce.run(over(Job.named("names").mapperCommand("echo \"${map_input_file##*/}\"").input(in.toString())));
-        assertEquals("f1000\nf1001\n", outputs().get("mr-out-0"));
+        assertTrue(outputs().get("mr-out-0").startsWith("f1000\nf1001\nf1002\n"), "an empty file has one too");
+        assertEquals(1100, outputs().values().stream().flatMap(String::lines).distinct().count());
     }
 
     @Test
