@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.hadoop.Setting;
+import io.balsa.mapreduce.streaming.SideFiles;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -99,10 +100,10 @@ final class HadoopOptions {
 
     /** Returns a command that runs the task's copy if its first word is a path to a {@code -file}, as on Hadoop. */
     String withShippedProgram(String shellCommand) {
-        final String program = shellCommand.split(" ", 2)[0];
+        final String program = SideFiles.firstWord(shellCommand);
         return shipped.stream().flatMap(list -> atCommas(list).stream())
             .filter(file -> program.contains("/") && isSameFile(file, program)).findFirst()
-            .map(file -> "./" + new File(file).getName() + shellCommand.substring(program.length()))
+            .map(file -> "./" + new File(file).getName() + shellCommand.stripLeading().substring(program.length()))
             .orElse(shellCommand);
     }
 

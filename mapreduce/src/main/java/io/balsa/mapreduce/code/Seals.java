@@ -28,7 +28,7 @@ public final class Seals {
     public static void seal(Path copy) throws IOException {
         final StringBuilder names = new StringBuilder();
         try (Stream<Path> all = Files.walk(copy)) {
-            for (final Path path : all.filter(Files::isRegularFile).toList()) {
+            for (final Path path : all.filter(each -> Files.isRegularFile(each) && !isCache(each)).toList()) {
                 final File file = path.toFile();
                 if (file.setLastModified(SEALED_MS) && file.lastModified() == SEALED_MS) {
                     final boolean unused = file.setReadOnly();
@@ -51,6 +51,11 @@ public final class Seals {
         return names.stream()
             .filter(name -> !name.isEmpty() && copy.resolveSibling(name).toFile().lastModified() != SEALED_MS)
             .findFirst();
+    }
+
+    /** Python replaces these files by itself, since the sources beside them have another time now. */
+    private static boolean isCache(Path file) {
+        return file.getParent().endsWith("__pycache__");
     }
 
     private static Path listOf(Path copy) {

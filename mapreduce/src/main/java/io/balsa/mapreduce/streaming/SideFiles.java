@@ -44,10 +44,15 @@ public final class SideFiles {
      */
     String preferredIn(String command) {
         final String aliases = namedIn(command).filter(name -> ALIAS.matcher(name).matches())
-            .filter(name -> isProgram(name) || (!name.equals("cat") && (command + " ").startsWith(name + " ")))
+            .filter(name -> isProgram(name) || (!name.equals("cat") && name.equals(firstWord(command))))
             .map(name -> " " + name + "=" + quoted(quoted(folder.resolve(name).toString())))
             .collect(Collectors.joining());
         return aliases.isEmpty() ? command : "alias" + aliases + "\n" + command;
+    }
+
+    /** Returns the text before the first blank or operator of the shell. */
+    public static String firstWord(String command) {
+        return command.stripLeading().split("[\\s|;&<>]", 2)[0];
     }
 
     private boolean isProgram(String name) {

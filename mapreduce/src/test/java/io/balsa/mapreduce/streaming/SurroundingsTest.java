@@ -162,6 +162,13 @@ final class SurroundingsTest {
     }
 
     @Test
+    void pythonMayReplaceItsCache() throws Exception {
+        Files.createDirectories(dir.resolve("lib/__pycache__"));
+        sideFile("lib/__pycache__/m.pyc", "stale");
+        assertEquals("a\n", output(job("touch new; mv -f new lib/__pycache__/m.pyc; cat", "a\n").file(dir + "/lib")));
+    }
+
+    @Test
     void butATaskMayCopyOne() throws Exception {
         Files.createDirectory(dir.resolve("data"));
         sideFile("data/list", "one\n");
@@ -172,7 +179,7 @@ final class SurroundingsTest {
     void aSideFileThatMayBeDataWinsOnlyAsTheFirstWord() throws Exception {
         final String file = sideFile("test", "echo script\n");
         assertEquals("a\n", output(job("if test -s test; then cat; fi", "a\n").file(file)));
-        assertEquals("script\n", output(job("test", "a\n").file(file)));
+        assertEquals("script\n", output(job(" test|cat", "a\n").file(file)));
     }
 
     @Test
