@@ -1,25 +1,25 @@
 package io.balsa.aeron;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 
 import io.balsa.raft.spi.TransportException;
-import org.agrona.IoUtil;
+import io.balsa.raft.spi.Trees;
 
 /**
- * Where the driver's files go: in memory if there is room, else on the node's own disk with a warning.
+ * Where the driver's files go: in memory if there is room, else on the node's own disk with a warning. They lie in a
+ * folder within a private one. Aeron deletes and makes its own folder and follows links there, so no other account may
+ * reach that name.
  *
  * @param growthLimit see {@link BufferPlan#growthLimit}
  */
 record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String description) {
+    static final String DRIVER = "driver";
     /** Where Aeron puts what it sends, and what it receives. */
     static final List<String> LOG_FOLDERS = List.of("publications", "images");
 
@@ -37,8 +37,8 @@ record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String desc
                                   ToLongFunction<Path> freeBytes, long memory) {
         final Path inMemory = config.directoryBase().resolve(name(config));
         final Path onDisk = config.dataDirectory().resolve("aeron");
-        remove(inMemory);
-        remove(onDisk);
+        OwnFolders.delete(inMemory);
+        Trees.deleteQuietly(onDisk);
         final int peers = config.peers().size();
         final long freeInMemory = freeBytes.applyAsLong(config.directoryBase());
         final Optional<BufferPlan> there =
@@ -66,32 +66,31 @@ record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String desc
             plan.describe() + ", in " + path + warning);
     }
 
-    /**
-     * Keeps other users of this host from reading frames, whose files are made later. Each folder needs the mode: a
-     * process that has entered one while the driver started is past the parent's check.
-     */
-    void restrictToOwner() throws IOException {
-        if (Files.getFileAttributeView(path, PosixFileAttributeView.class) != null) {
-            final Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
-            Files.setPosixFilePermissions(path, ownerOnly);
-            for (final String folder : LOG_FOLDERS) {
-                Files.setPosixFilePermissions(path.resolve(folder), ownerOnly);
-            }
+    /** Returns the folder that Aeron is given. */
+    Path ofDriver() {
+        return path.resolve(DRIVER);
+    }
+
+    /** Makes the private folder, which also keeps other users of this host from reading frames. */
+    void make() {
+        try {
+            OwnFolders.make(path);
+        } catch (IOException e) {
+            final String reason = e instanceof FileSystemException failure && failure.getReason() != null
+                ? failure.getReason() : "it cannot be made";
+            throw new TransportException("cannot use " + path + " for network buffers: " + reason + "; clear that "
+                + "name and check the rights there, or name another directory", e);
         }
     }
 
     void remove() {
-        remove(path);
+        OwnFolders.delete(path);
     }
 
     private static String name(AeronConfig config) {
         final String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9_.-]+", "_");
         return "balsa-" + user + "-" + Long.toHexString(config.clusterId()) + "-" + config.nodeId() + "-"
             + config.bind().port();
-    }
-
-    private static void remove(Path directory) {
-        IoUtil.delete(directory.toFile(), true);
     }
 
     static long freeBytes(Path directory) {

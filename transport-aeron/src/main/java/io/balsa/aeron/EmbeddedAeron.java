@@ -72,6 +72,7 @@ final class EmbeddedAeron implements AutoCloseable {
             new SendTrouble(threads::warn), new RemovedFolders(directory, threads::warn));
         final MediaDriver.Context driverContext = driverContext(directory, errors);
         final Aeron.Context clientContext = clientContext(directory, errors);
+        directory.make();
         SocketBell bell = null;
         MediaDriver driver = null;
         try {
@@ -84,7 +85,6 @@ final class EmbeddedAeron implements AutoCloseable {
             driver = MediaDriver.launch(driverContext);
             gates.follow(driverContext.nanoClock());
             flows.onLaunched(driverContext);
-            directory.restrictToOwner();
             allocateLossReport(directory);
             clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
             return new EmbeddedAeron(directory, driver, Aeron.connect(clientContext), errors, sockets);
@@ -190,12 +190,12 @@ final class EmbeddedAeron implements AutoCloseable {
     private static MediaDriver.Context driverContext(BufferDirectory directory, ErrorHandler errors) {
         final BufferPlan plan = directory.plan();
         return new MediaDriver.Context()
-            .aeronDirectoryName(directory.path().toString())
+            .aeronDirectoryName(directory.ofDriver().toString())
             .threadingMode(ThreadingMode.INVOKER)
             .epochClock(STEADY_CLOCK)
             .asyncExecutorEnabled(false)
             .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true)
+            .dirDeleteOnShutdown(false) // it would follow links
             .warnIfDirectoryExists(false)
             .errorHandler(errors)
             // Room is checked by the plan, and again by the driver for each log; a low-water warning adds nothing.
@@ -230,7 +230,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
     private static Aeron.Context clientContext(BufferDirectory directory, ErrorHandler errors) {
         return new Aeron.Context()
-            .aeronDirectoryName(directory.path().toString())
+            .aeronDirectoryName(directory.ofDriver().toString())
             .useConductorAgentInvoker(true)
             .epochClock(STEADY_CLOCK)
             .clientLock(NoOpLock.INSTANCE)
@@ -246,7 +246,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
     /** The driver maps this file sparse and writes to it when datagrams are lost: its pages must exist by then. */
     private static void allocateLossReport(BufferDirectory directory) throws IOException {
-        final File report = LossReportUtil.file(directory.path().toString());
+        final File report = LossReportUtil.file(directory.ofDriver().toString());
         try (RandomAccessFile file = new RandomAccessFile(report, "rw")) {
             file.write(new byte[Math.toIntExact(file.length())]);
         }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.raft.spi.TransportException;
+import io.balsa.raft.spi.Trees;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 
 /**
  * The folder of one link's driver. Links come and go with their processes, so what a killed one leaves would stay for
@@ -79,7 +79,7 @@ final class LinkDirectory implements AutoCloseable {
     /** Gives the name up. The driver has ended, and has removed its folder. */
     @Override
     public void close() {
-        IoUtil.delete(lockOf(folder).toFile(), true);
+        Trees.deleteQuietly(lockOf(folder));
         CloseHelper.quietClose(lock);
     }
 
@@ -101,15 +101,18 @@ final class LinkDirectory implements AutoCloseable {
      * first channel to it that it closes.
      */
     private static synchronized void removeIfNobodys(Path folder) {
-        try (FileChannel lock = FileChannel.open(lockOf(folder), StandardOpenOption.WRITE)) {
-            if (lock.tryLock() != null) {
-                IoUtil.delete(folder.toFile(), true);
-                Files.deleteIfExists(lockOf(folder));
+        final Path lockFile = lockOf(folder);
+        if (Files.notExists(lockFile, LinkOption.NOFOLLOW_LINKS)) {
+            OwnFolders.delete(folder); // an owner makes that file before the folder and removes it after
+        } else if (OwnFolders.isOwn(lockFile)) { // another account's could be a pipe, whose opening waits
+            try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                if (lock.tryLock() != null) {
+                    OwnFolders.delete(folder);
+                    Files.deleteIfExists(lockFile);
+                }
+            } catch (IOException e) {
+                // its owner has just removed it, or it is no file
             }
-        } catch (NoSuchFileException e) {
-            IoUtil.delete(folder.toFile(), true); // an owner makes that file before the folder and removes it after
-        } catch (IOException e) {
-            // another user's, who removes it
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.aeron;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
@@ -42,13 +43,13 @@ final class LogAllocator {
     }
 
     private CompletableFuture<Boolean> allocate(String folder, long registrationId, int term) {
-        final Path log = directory.path().resolve(folder).resolve(registrationId + ".logbuffer");
+        final Path log = directory.ofDriver().resolve(folder).resolve(registrationId + ".logbuffer");
         return CompletableFuture.supplyAsync(() -> fill(log, term), term > LONGEST_ON_LOOP ? offLoop : Runnable::run);
     }
 
     private static boolean fill(Path log, int term) {
         final byte[] zeros = new byte[LogBufferDescriptor.TERM_MIN_LENGTH];
-        try (OutputStream out = Files.newOutputStream(log, StandardOpenOption.WRITE)) {
+        try (OutputStream out = Files.newOutputStream(log, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             for (int i = 0; i < term / zeros.length * LogBufferDescriptor.PARTITION_COUNT; i++) {
                 out.write(zeros);
             }

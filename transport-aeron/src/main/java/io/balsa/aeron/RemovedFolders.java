@@ -31,7 +31,7 @@ final class RemovedFolders {
     void look() {
         if (suspected) {
             suspected = false;
-            final Path path = directory.path();
+            final Path path = directory.ofDriver();
             if (BufferDirectory.LOG_FOLDERS.stream().anyMatch(folder -> Files.notExists(path.resolve(folder)))) {
                 makeAgain(path);
             }
@@ -39,12 +39,12 @@ final class RemovedFolders {
     }
 
     private void makeAgain(Path path) {
-        final String removed = "another process removed the network buffers of this node in " + path;
+        final String removed = "another process removed the network buffers of this node in " + directory.path();
         try {
+            OwnFolders.make(directory.path());
             for (final String folder : BufferDirectory.LOG_FOLDERS) {
                 Files.createDirectories(path.resolve(folder));
             }
-            directory.restrictToOwner();
             toldOfFailure = false;
             operator
                 .accept(removed + ": the folder was made again. Keep cleaners away from it (systemd: RemoveIPC=no)");

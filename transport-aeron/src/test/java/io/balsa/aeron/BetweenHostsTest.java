@@ -320,7 +320,7 @@ class BetweenHostsTest {
     }
 
     private long longestLog() {
-        final File logs = new File(directory.resolve("node0").toFile().listFiles()[0], "publications");
+        final File logs = new File(directory.resolve("node0").toFile().listFiles()[0], "driver/publications");
         return Arrays.stream(logs.listFiles()).mapToLong(File::length).max().orElse(0);
     }
 

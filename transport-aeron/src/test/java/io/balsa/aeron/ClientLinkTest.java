@@ -340,7 +340,7 @@ final class ClientLinkTest {
 
     /** Counts the logs of all open links. */
     private long logs() {
-        return Stream.of(dir.toFile().listFiles()).flatMap(link -> Stream.of("publications", "images")
+        return Stream.of(dir.toFile().listFiles()).flatMap(link -> Stream.of("driver/publications", "driver/images")
             .flatMap(kind -> Stream.ofNullable(link.toPath().resolve(kind).toFile().list())))
             .mapToLong(files -> files.length).sum();
     }

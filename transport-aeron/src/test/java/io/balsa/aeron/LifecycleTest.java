@@ -89,17 +89,6 @@ class LifecycleTest {
     }
 
     @Test
-    void everyFolderOfTheBuffersIsPrivate() throws IOException {
-        final AeronTransport transport = AeronTransport.open(config(Loopback.members(1)));
-        try (transport; Stream<Path> all = Files.walk(leftovers().get(0))) {
-            for (final Path folder : all.filter(Files::isDirectory).toList()) {
-                assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(folder)),
-                    folder.toString());
-            }
-        }
-    }
-
-    @Test
     void closeRemovesTheDirectoryAndFreesThePort() throws IOException {
         final Map<Integer, Endpoint> members = Loopback.members(1);
         final AeronTransport transport = AeronTransport.open(config(members));
@@ -313,7 +302,7 @@ class LifecycleTest {
         final AddressLookup.NameService names = InetAddress::getByName;
         try (AeronTransport b = AeronTransport.open(inTempDirectory(Loopback.config(1, members, directory)), names,
             clock)) {
-            final Path images = leftovers().get(0).resolve("images");
+            final Path images = leftovers().get(0).resolve("driver/images");
             Files.delete(images);
             Files.createFile(images); // a folder that is missing is made again
             try (AeronTransport a = AeronTransport.open(config(members), names, clock)) {

@@ -83,7 +83,7 @@ class PeersTest {
     void whatAForgottenPeerTookIsGivenBack() throws IOException {
         try (Group group = start(3)) {
             group.connect(Transport.SNAPSHOT);
-            final Path logs = filesOf(group, 0).resolve("publications");
+            final Path logs = filesOf(group, 0).resolve("driver/publications");
             assertEquals(4, files(logs), "two for each peer");
             final String address = group.node(0).addressOf(2);
             group.node(0).forget(2);
@@ -163,7 +163,7 @@ class PeersTest {
     void aNewcomerOnAnotherHostIsSentShortDatagrams() throws IOException {
         try (Group group = start(2, new TwoHosts())) {
             group.connect();
-            final Path logs = filesOf(group, 0).resolve("publications");
+            final Path logs = filesOf(group, 0).resolve("driver/publications");
             assertFalse(longestDatagrams(logs).contains(1216), "all are on this host");
             group.join(ELSEWHERE);
             locate(group, 2);
@@ -192,7 +192,7 @@ class PeersTest {
     void aNewcomerWithoutRoomForItsBuffersIsTriedAgainAndHoldsUpNobody() throws IOException {
         try (Group group = start(2)) {
             group.connect();
-            final Path node = filesOf(group, 0);
+            final Path node = filesOf(group, 0).resolve("driver");
             Files.move(node.resolve("publications"), node.resolve("away"));
             Files.createFile(node.resolve("publications")); // the node would make a missing folder again
             group.join("127.0.0.1");

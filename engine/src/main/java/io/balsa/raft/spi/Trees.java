@@ -1,0 +1,120 @@
+package io.balsa.raft.spi;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Deletes folders with all that is in them, and follows no symbolic link. Each entry is named relative to its open
+ * folder, so a link that replaces a folder meanwhile is not followed either. Where the JDK cannot do that, as on macOS,
+ * each entry is checked just before it is opened.
+ */
+public final class Trees {
+    /** Each level takes stack and descriptors. */
+    private static final int DEEPEST = 256;
+    /** Behind a name it opens only a folder. Opening a pipe that has taken the folder's place would wait for ever. */
+    private static final String ITSELF = ".";
+
+    private Trees() {
+    }
+
+    /** Deletes one entry of a folder. */
+    @FunctionalInterface
+    private interface Deletion {
+        void delete(Path entry) throws IOException;
+    }
+
+    /**
+     * Deletes a folder, a file or a link, if it exists. Links above it are followed, since the caller has named them.
+     *
+     * @throws IOException the first failure; all that could be deleted is gone
+     */
+    public static void delete(Path tree) throws IOException {
+        try {
+            final BasicFileAttributes seen = Files.readAttributes(tree, BasicFileAttributes.class, NOFOLLOW_LINKS);
+            if (seen.isDirectory()) {
+                empty(tree, seen);
+            }
+            Files.delete(tree);
+        } catch (NoSuchFileException gone) {
+            // another process may delete it as well
+        }
+    }
+
+    /** Deletes what it can of a tree, for a clean-up whose failure must not hide the result of the work before it. */
+    public static void deleteQuietly(Path tree) {
+        try {
+            delete(tree);
+        } catch (IOException left) {
+            // the rest only takes space
+        }
+    }
+
+    private static void empty(Path folder, BasicFileAttributes seen) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.resolve(ITSELF))) {
+            if (entries instanceof SecureDirectoryStream<Path> open) {
+                empty(open, folder, seen, 0);
+            } else {
+                deleteEach(entries, entry -> delete(folder.resolve(entry.getFileName())));
+            }
+        }
+    }
+
+    private static void empty(SecureDirectoryStream<Path> open, Path folder, BasicFileAttributes seen, int depth)
+        throws IOException {
+        if (!Objects.equals(seen.fileKey(),
+            open.getFileAttributeView(BasicFileAttributeView.class).readAttributes().fileKey())) {
+            throw new FileSystemException(folder.toString(), null, "it was replaced while it was being deleted");
+        }
+        if (depth > DEEPEST) {
+            throw new FileSystemException(folder.toString(), null, "it lies more than " + DEEPEST + " folders deep");
+        }
+        deleteEach(open, entry -> {
+            final Path name = entry.getFileName();
+            final BasicFileAttributes found =
+                open.getFileAttributeView(name, BasicFileAttributeView.class, NOFOLLOW_LINKS).readAttributes();
+            if (found.isDirectory()) {
+                try (SecureDirectoryStream<Path> inner = open.newDirectoryStream(name.resolve(ITSELF))) {
+                    empty(inner, folder.resolve(name), found, depth + 1);
+                }
+                open.deleteDirectory(name);
+            } else {
+                open.deleteFile(name);
+            }
+        });
+    }
+
+    private static void deleteEach(DirectoryStream<Path> folder, Deletion deletion) throws IOException {
+        final List<Path> entries = new ArrayList<>();
+        try {
+            folder.forEach(entries::add); // first, since some file systems skip entries of a folder that changes
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        IOException first = null;
+        for (final Path entry : entries) {
+            try {
+                deletion.delete(entry);
+            } catch (NoSuchFileException gone) {
+                // another process may delete it as well
+            } catch (IOException e) {
+                first = first == null ? e : first;
+            }
+        }
+        if (first != null) {
+            throw first;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.balsa.aeron;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Set;
+
+import io.balsa.raft.spi.Trees;
+
+/** Makes and deletes this account's folders in a place where all accounts may write, such as {@code /dev/shm}. */
+final class OwnFolders {
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+    private static final Path PROCESS = Path.of("/proc/self");
+
+    private OwnFolders() {
+    }
+
+    /**
+     * Makes a folder that only this account can enter, or closes the one that the account has.
+     *
+     * @throws IOException also when the name is another account's, or no folder
+     */
+    static void make(Path folder) throws IOException {
+        if (!folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createDirectories(folder);
+            return;
+        }
+        Files.createDirectories(folder.toAbsolutePath().getParent());
+        try {
+            Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        } catch (FileAlreadyExistsException e) {
+            if (!isOwn(folder) || !Files.isDirectory(folder, NOFOLLOW_LINKS)) {
+                throw new FileSystemException(folder.toString(), null, "that name is another account's, or no folder");
+            }
+            Files.setPosixFilePermissions(folder, OWNER_ONLY);
+        }
+    }
+
+    /** Deletes what it can of a folder, file or link of this account, and leaves one of another account alone. */
+    static void delete(Path tree) {
+        if (isOwn(tree)) {
+            Trees.deleteQuietly(tree);
+        }
+    }
+
+    /** Returns whether an entry exists and belongs to this account, which may have no name in a container. */
+    static boolean isOwn(Path entry) {
+        try {
+            final UserPrincipal owner = Files.getOwner(entry, NOFOLLOW_LINKS);
+            return (Files.exists(PROCESS) && owner.equals(Files.getOwner(PROCESS)))
+                || owner.equals(ownerOfNewFilesIn(entry.toAbsolutePath().getParent()));
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Serves systems without {@code /proc}, and file systems that map accounts. It needs room for an empty file. */
+    private static UserPrincipal ownerOfNewFilesIn(Path folder) throws IOException {
+        final Path probe = Files.createTempFile(folder, ".balsa-owner-", "");
+        try {
+            return Files.getOwner(probe, NOFOLLOW_LINKS);
+        } finally {
+            Files.delete(probe);
+        }
+    }
+}
