@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
+import io.balsa.raft.spi.Trees;
 import org.HdrHistogram.Histogram;
 
 /** Forms groups of {@link HostedMembers}, and writes at their leader. */
@@ -44,7 +45,7 @@ final class HostedGroup implements AutoCloseable {
         countedTerm = NOT_FORMED;
         onAll(id -> {
             members.stop(id);
-            Rig.delete(setting.home(id));
+            Trees.delete(setting.home(id));
         });
         onAll(id -> members.start(id, snapshots));
         running.addAll(ALL);

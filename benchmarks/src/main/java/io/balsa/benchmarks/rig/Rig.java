@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 
 import io.balsa.benchmarks.JvmArguments;
 import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.raft.spi.Trees;
 
 /**
  * Measures Balsa beside other engines: each system in a fresh JVM for each repeat, the systems in shuffled order within
@@ -179,8 +179,8 @@ public final class Rig {
                 System.err.printf(Locale.ROOT, "rig: %s failed with status %d, see above%n", job, process.exitValue());
             }
         } finally {
-            delete(scratch);
-            delete(memory);
+            Trees.delete(scratch);
+            Trees.delete(memory);
         }
         return cells;
     }
@@ -240,18 +240,5 @@ public final class Rig {
         command.addAll(List.of("--kills", "0"));
         command.addAll(job.options());
         return job.layout() == Layout.HOSTS ? Hosts.isolated(command) : command;
-    }
-
-    static void delete(Path tree) throws IOException {
-        if (Files.notExists(tree)) {
-            return;
-        }
-        final List<Path> all;
-        try (Stream<Path> files = Files.walk(tree)) {
-            all = files.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : all) {
-            Files.deleteIfExists(file);
-        }
     }
 }

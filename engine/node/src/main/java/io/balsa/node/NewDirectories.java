@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 import io.balsa.mmap.disk.OwnerOnly;
 import io.balsa.mmap.disk.Strangers;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Trees;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,24 +145,13 @@ final class NewDirectories implements AutoCloseable {
             return;
         }
         for (final Path dir : published) {
-            delete(dir);
+            Trees.delete(dir);
         }
         for (final Path dir : unfinished.values()) {
-            delete(dir);
+            Trees.delete(dir);
         }
         for (final Path dir : parentsMade) {
             Files.deleteIfExists(dir);
-        }
-    }
-
-    /** Deletes a file, or a directory with all in it, if it exists. */
-    static void delete(Path tree) throws IOException {
-        if (Files.exists(tree)) {
-            try (Stream<Path> files = Files.walk(tree)) {
-                for (final Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 }

@@ -21,6 +21,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.Trees;
 import org.agrona.DirectBuffer;
 
 /**
@@ -85,7 +86,7 @@ public final class Rescue {
                 throw new LogCorruptException(String.valueOf(e.getMessage()).replaceFirst("; [^;]*$", "")
                     .replace(copy.toString(), survivor.toString()) + "; rescue another survivor, or restore a backup");
             } finally {
-                NewDirectories.delete(copy);
+                Trees.delete(copy);
             }
         });
         LOGGER.log(System.Logger.Level.WARNING, "rescued " + survivor + " up to entry " + saved.index() + " of term "

@@ -8,12 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
@@ -21,6 +19,7 @@ import io.balsa.kv.KvNode;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.spi.Trees;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -59,7 +58,7 @@ final class RehearseCommand implements Callable<Integer> {
             return ExitStatus.OK;
         } finally {
             nodes.forEach(KvNode::close);
-            delete(dir);
+            Trees.delete(dir);
         }
     }
 
@@ -84,15 +83,5 @@ final class RehearseCommand implements Callable<Integer> {
             held.forEach(DatagramSocket::close);
         }
         return members;
-    }
-
-    private static void delete(Path tree) throws IOException {
-        final List<Path> all;
-        try (Stream<Path> files = Files.walk(tree)) {
-            all = files.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (final Path file : all) {
-            Files.delete(file);
-        }
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.balsa.raft.spi.GuardedLogger;
-import org.agrona.IoUtil;
+import io.balsa.raft.spi.Trees;
 
 /** Holds temporary copies of a job's jars and the job's loader in the process that submits the job. Any thread. */
 public final class HeldJars implements AutoCloseable {
@@ -107,6 +107,6 @@ public final class HeldJars implements AutoCloseable {
     }
 
     private void removeCopies() {
-        folder.ifPresent(copies -> IoUtil.delete(copies.toFile(), true));
+        folder.ifPresent(Trees::deleteQuietly);
     }
 }

@@ -3,12 +3,8 @@ package io.balsa.mapreduce.data;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.JobSpec;
@@ -16,6 +12,7 @@ import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Trees;
 
 /** Removes what a job keeps until its end: its folder for intermediate files, and outputs that were not published. */
 public final class JobFolder {
@@ -53,9 +50,12 @@ public final class JobFolder {
     /** Removes the folder, and the one around it if that was made for jobs and is empty now. */
     private static void remove(JobSpec spec, long jobId) throws IOException {
         final Path work = JobFiles.workDir(spec, jobId);
-        removeTree(work);
+        if (!Files.isDirectory(work.getParent())) {
+            return; // nothing was made there, or this account cannot see it
+        }
+        Trees.delete(work);
         removeSubmitted(JobFiles.submittedDir(spec, jobId));
-        if (worksInOwnFolder(spec) && Files.isDirectory(work.getParent())) {
+        if (worksInOwnFolder(spec)) {
             try {
                 Files.deleteIfExists(work.getParent());
             } catch (final FileSystemException e) {
@@ -71,7 +71,7 @@ public final class JobFolder {
 
     private static void removeSubmitted(Path folder) throws IOException {
         try {
-            removeTree(folder);
+            Trees.delete(folder);
         } catch (final FileSystemException e) {
             // Under a sticky bit only the submitter may remove the folder itself, which is empty by now.
             try (Stream<Path> left = Files.list(folder)) {
@@ -92,33 +92,5 @@ public final class JobFolder {
                 Files.deleteIfExists(file);
             }
         }
-    }
-
-    /** Removes a folder with all below it, if it is there. Follows no link. */
-    public static void removeTree(Path root) throws IOException {
-        if (!Files.exists(root)) {
-            return;
-        }
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.deleteIfExists(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                if (failure instanceof NoSuchFileException) {
-                    return FileVisitResult.CONTINUE; // its writer removes it as well
-                }
-                throw failure;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path folder, IOException failure) throws IOException {
-                Files.deleteIfExists(folder);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

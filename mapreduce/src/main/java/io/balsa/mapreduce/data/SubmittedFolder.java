@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.raft.spi.Trees;
 
 /**
  * Opens what a submitter writes to a service, whose processes may have another account. The folders that the submitter
@@ -102,7 +103,7 @@ public final class SubmittedFolder {
             for (final Path entry : entries.toList()) {
                 final String name = entry.getFileName().toString();
                 if (name.startsWith("plan-") || name.startsWith("jar-")) {
-                    JobFolder.removeTree(entry);
+                    Trees.delete(entry);
                 }
             }
         }

@@ -29,7 +29,7 @@ import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.Copies;
 import io.balsa.mapreduce.code.Seals;
 import io.balsa.mapreduce.streaming.SideFiles;
-import org.agrona.IoUtil;
+import io.balsa.raft.spi.Trees;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaSparkContext;
 
@@ -78,7 +78,7 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
             context.addFile(Files.move(packed, sent.resolve(name), StandardCopyOption.ATOMIC_MOVE).toString());
             return new Bundle(name, jars, files);
         } finally {
-            IoUtil.delete(scratch.toFile(), true);
+            Trees.deleteQuietly(scratch);
         }
     }
 
@@ -159,7 +159,7 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
             }
             return Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            IoUtil.delete(unfinished.toFile(), true);
+            Trees.deleteQuietly(unfinished);
         }
     }
 }

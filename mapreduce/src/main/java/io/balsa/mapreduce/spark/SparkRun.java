@@ -22,7 +22,7 @@ import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskException;
-import org.agrona.IoUtil;
+import io.balsa.raft.spi.Trees;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -70,7 +70,7 @@ final class SparkRun {
             requireNoInterrupt(e);
             throw e;
         } finally {
-            IoUtil.delete(kept.toFile(), true);
+            Trees.deleteQuietly(kept);
         }
     }
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.balsa.mapreduce.JobSpec;
-import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
@@ -16,6 +15,7 @@ import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
 import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Trees;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.util.TaskCompletionListener;
@@ -96,7 +96,7 @@ final class TaskPlace implements TaskControl {
     /** A failure here would fail a task that has done its work. */
     private static void remove(Path directory) {
         try {
-            JobFolder.removeTree(directory);
+            Trees.delete(directory);
         } catch (final IOException e) {
             GuardedLogger.of(TaskPlace.class).log(System.Logger.Level.WARNING,
                 directory + " is left until the executor stops: " + Reason.of(e));

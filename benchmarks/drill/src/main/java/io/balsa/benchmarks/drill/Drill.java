@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.node.ExitStatus;
-import org.agrona.IoUtil;
+import io.balsa.raft.spi.Trees;
 import picocli.CommandLine;
 
 /** Prepares a drill, runs it in a process of its own, and removes all but its page and logs, however it ends. */
@@ -149,7 +149,7 @@ public final class Drill {
             process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join();
         }
         started.forEach(ProcessHandle::destroyForcibly);
-        IoUtil.delete(dir.resolve(Site.WORK).toFile(), true);
-        IoUtil.delete(buffers.toFile(), true);
+        Trees.deleteQuietly(dir.resolve(Site.WORK));
+        Trees.deleteQuietly(buffers);
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.benchmarks.hosts.Child;
-import org.agrona.IoUtil;
+import io.balsa.raft.spi.Trees;
 
 /** Runs the process of one member, and reports an end that the drill did not cause. */
 final class Node {
@@ -89,7 +89,7 @@ final class Node {
     /** Kills the process and removes its data. */
     void wipe() throws IOException {
         kill();
-        IoUtil.delete(place.data().toFile(), false);
+        Trees.delete(place.data());
     }
 
     /** Unlike the process, its handle leaves the output open until it is read. */

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import io.balsa.benchmarks.hosts.Child;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
+import io.balsa.raft.spi.Trees;
 import io.balsa.raft.testkit.FreePorts;
-import org.agrona.IoUtil;
 
 /** Provides the places where nodes run: hosts in namespaces with small volumes, or else ports on loopback. */
 final class Site {
@@ -155,7 +155,7 @@ final class Site {
                 Files.move(crash, dir.resolve(crash.getFileName()));
             }
         }
-        IoUtil.delete(place.buffers().toFile(), true);
+        Trees.deleteQuietly(place.buffers());
         if (!isClosed) {
             Files.createDirectories(place.buffers());
         }

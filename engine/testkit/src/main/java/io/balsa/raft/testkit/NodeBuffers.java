@@ -6,7 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import org.agrona.IoUtil;
+import io.balsa.raft.spi.Trees;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,7 +31,7 @@ public final class NodeBuffers {
         final String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9_.-]+", "_");
         for (int port = firstPort; port < firstPort + count; port++) {
             try (DirectoryStream<Path> left = Files.newDirectoryStream(base, "balsa-" + user + "-*-*-" + port)) {
-                left.forEach(folder -> IoUtil.delete(folder.toFile(), true));
+                left.forEach(Trees::deleteQuietly);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot look for network buffers in " + base, e);
             }
