@@ -17,6 +17,7 @@ import java.util.function.Function;
 
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.spi.Causes;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -325,7 +326,7 @@ public final class StreamAgent<R extends @Nullable Object> {
                 }
             } else {
                 final Throwable refusal = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-                stop(refusal == null || refusal.getMessage() == null ? thrown.toString() : refusal.getMessage());
+                stop(refusal == null || refusal.getMessage() == null ? Causes.of(thrown) : refusal.getMessage());
             }
             return true;
         });

@@ -28,6 +28,7 @@ import io.balsa.mmap.SnapshotCopy;
 import io.balsa.node.BackupFile;
 import io.balsa.node.Rescue;
 import io.balsa.node.Restore;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -189,7 +190,7 @@ public final class Backup {
         try {
             return contents(SnapshotCopy.of(file), progress);
         } catch (IOException e) {
-            throw new RaftException(file + " cannot be read: " + e + "; check its path and rights", e);
+            throw new RaftException(file + " cannot be read: " + Causes.of(e) + "; check its path and rights", e);
         }
     }
 

@@ -3,7 +3,6 @@ package io.balsa.kv;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -13,6 +12,7 @@ import io.balsa.kv.client.ClientCalls;
 import io.balsa.kv.client.RedisConnection;
 import io.balsa.kv.client.RedisCopy;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.raft.spi.Causes;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -75,7 +75,7 @@ public final class RedisImport {
             return counts();
         } catch (IOException e) {
             throw KvException.of(new CallException(CallException.Fate.UNAVAILABLE, "cannot read from " + address + " ("
-                + Objects.requireNonNullElse(e.getMessage(), "the connection ended") + ") after " + copied
+                + Causes.of(e) + ") after " + copied
                 + " keys; check its address and TLS, and import again"));
         } catch (CallException e) {
             throw KvException.of(new CallException(e.fate(), "stopped after " + copied + " keys: " + e.getMessage()));

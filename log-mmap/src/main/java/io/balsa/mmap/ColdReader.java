@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.function.IntFunction;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog.EntryConsumer;
 import io.balsa.raft.spi.StorageException;
@@ -222,7 +223,8 @@ final class ColdReader implements AutoCloseable {
         try {
             opened = SegmentView.open(file, segment, disk);
         } catch (IOException e) {
-            throw new StorageException(file + ": cannot be read: " + e + "; stop this node and check the disk", e);
+            throw new StorageException(file + ": cannot be read: " + Causes.of(e)
+                + "; stop this node and check the disk", e);
         }
         if (views[victim] != null) {
             views[victim].close();

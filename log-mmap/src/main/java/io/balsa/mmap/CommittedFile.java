@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Committed;
@@ -100,7 +101,8 @@ final class CommittedFile {
     }
 
     private void warn(String verb, IOException e) {
-        LOGGER.log(System.Logger.Level.WARNING, dir.resolve(NAME) + " cannot be " + verb + " (" + e + "): until it has"
+        LOGGER.log(System.Logger.Level.WARNING, dir.resolve(NAME) + " cannot be " + verb + " (" + Causes.of(e)
+            + "): until it has"
             + " a leader, a restarted node shows only its newest snapshot; check the disk's space and rights");
     }
 }

@@ -1,8 +1,10 @@
 package io.balsa.mmap;
 
-import io.balsa.mmap.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+
+import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 
 /**
  * Makes names in the directories of a log durable, for all of its threads. A failed force may have lost whatever
@@ -29,7 +31,7 @@ final class DirectoryForces {
             disk.forceDirectory(directory);
         } catch (IOException e) {
             failure = e;
-            progress.poison(directory + ": the names in it could not be made durable: " + e
+            progress.poison(directory + ": the names in it could not be made durable: " + Causes.of(e)
                 + "; stop this node and check the disk", e);
             throw e;
         }

@@ -12,6 +12,7 @@ import java.util.Optional;
 
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.snapshot.SnapshotDirectory;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import org.agrona.BufferUtil;
 
@@ -56,7 +57,7 @@ final class Housekeeping {
             }
             disk.force(channel, true);
         } catch (IOException e) {
-            throw new IOException(file + " cannot be written once more: " + e, e);
+            throw new IOException(file + " cannot be written once more: " + Causes.of(e), e);
         } finally {
             BufferUtil.free(bytes);
         }

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -175,7 +176,7 @@ final class LogLength implements AutoCloseable {
         try (FileChannel channel = disk.open(file, StandardOpenOption.WRITE)) {
             mark(channel, MARK, disk);
         } catch (IOException e) {
-            LOGGER.log(System.Logger.Level.WARNING, file + ": a failed force cannot be noted: " + e
+            LOGGER.log(System.Logger.Level.WARNING, file + ": a failed force cannot be noted: " + Causes.of(e)
                 + "; check the disk before this node is started again");
         }
     }
@@ -197,7 +198,8 @@ final class LogLength implements AutoCloseable {
             writeHot(durableRecords);
         } catch (IOException e) {
             if (!refused) { // a full disk that copies on write
-                LOGGER.log(System.Logger.Level.WARNING, file + ": the length of the log cannot be noted: " + e
+                LOGGER.log(System.Logger.Level.WARNING, file + ": the length of the log cannot be noted: "
+                    + Causes.of(e)
                     + "; if the log lost its end now, the next start would not notice; check the disk's space");
             }
             refused = true;
@@ -242,7 +244,7 @@ final class LogLength implements AutoCloseable {
         try {
             disk.force(channel, false);
         } catch (IOException e) {
-            progress.poison(file + ": the length of the log could not be made durable: " + e
+            progress.poison(file + ": the length of the log could not be made durable: " + Causes.of(e)
                 + "; stop this node and check the disk", e);
         }
     }

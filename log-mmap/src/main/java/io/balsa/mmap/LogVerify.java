@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
@@ -55,7 +56,8 @@ public final class LogVerify {
         } catch (NoSuchFileException e) {
             throw new RaftException("directory " + dir + " was changed while it was read; run this again", e);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + e + "; check its path and rights, and "
+            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
+                + "; check its path and rights, and "
                 + "the disk's health", e);
         }
     }

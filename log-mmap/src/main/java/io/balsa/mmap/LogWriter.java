@@ -13,6 +13,7 @@ import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderEncoder;
 import io.balsa.mmap.record.TruncateDecoder;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
 import io.balsa.raft.spi.RaftException;
@@ -172,7 +173,7 @@ final class LogWriter implements Runnable {
      * @param cause an {@link InternalError} is a mapped page that could not be read or written (SIGBUS)
      */
     void fail(Throwable cause) {
-        progress.poison(journal.namedFile() + ": write or force failed: " + cause
+        progress.poison(journal.namedFile() + ": write or force failed: " + Causes.of(cause)
             + "; nothing since counts as durable, stop this node and check the disk", cause);
     }
 
@@ -412,7 +413,7 @@ final class LogWriter implements Runnable {
                 active.close();
             }
         } catch (IOException | RuntimeException | InternalError e) {
-            progress.poison(runDirectory + ": could not be closed: " + e, e);
+            progress.poison(runDirectory + ": could not be closed: " + Causes.of(e), e);
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 
@@ -98,7 +99,8 @@ final class MembersFile {
     }
 
     private static RaftException unreadable(Path file, IOException e) {
-        return new RaftException(file + " cannot be read: " + e + "; check the disk's health and the file's rights", e);
+        return new RaftException(file + " cannot be read: " + Causes.of(e)
+            + "; check the disk's health and the file's rights", e);
     }
 
     private static String read(Path file, Disk disk) throws IOException {
@@ -126,7 +128,7 @@ final class MembersFile {
             disk.rename(unfinished, path(dir));
             disk.forceDirectory(dir);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be written: " + e
+            throw new RaftException("directory " + dir + " cannot be written: " + Causes.of(e)
                 + "; check the disk's space, health and rights", e);
         }
     }

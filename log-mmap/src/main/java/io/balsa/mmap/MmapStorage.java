@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.disk.Strangers;
 import io.balsa.mmap.snapshot.SnapshotFiles;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -98,7 +99,8 @@ public final class MmapStorage implements Storage {
             }
             return SegmentFiles.list(dir).isEmpty();
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + e + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
+                + "; check its path and rights", e);
         }
     }
 
@@ -144,7 +146,8 @@ public final class MmapStorage implements Storage {
                 held.close();
             }
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be written: " + e + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be written: " + Causes.of(e)
+                + "; check its path and rights", e);
         }
     }
 
@@ -154,7 +157,8 @@ public final class MmapStorage implements Storage {
             return isFormatted(dir)
                 ? VoteFile.readableSlots(dir, RealDisk.REAL).newest().map(VoteFile.Slot::identity) : Optional.empty();
         } catch (IOException e) {
-            throw new RaftException(VoteFile.path(dir) + " cannot be read: " + e + "; check the disk's health and the "
+            throw new RaftException(VoteFile.path(dir) + " cannot be read: " + Causes.of(e)
+                + "; check the disk's health and the "
                 + "file's rights", e);
         }
     }
@@ -277,12 +281,13 @@ public final class MmapStorage implements Storage {
             return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, config);
         } catch (IOException e) {
             release(snapshots, votes, lock);
-            throw new StorageException("the log in " + dir + " cannot be opened: " + e
+            throw new StorageException("the log in " + dir + " cannot be opened: " + Causes.of(e)
                 + "; check the disk's space, health and rights", e);
         } catch (InternalError e) {
             // a page of a mapped file that the disk did not give, or had no space for
             release(snapshots, votes, lock);
-            throw new StorageException("the log in " + dir + " cannot be read: " + e + "; check the disk's health and "
+            throw new StorageException("the log in " + dir + " cannot be read: " + Causes.of(e)
+                + "; check the disk's health and "
                 + "space", e);
         } catch (RuntimeException | Error e) {
             release(snapshots, votes, lock);
@@ -427,7 +432,7 @@ public final class MmapStorage implements Storage {
             disk.forceDirectory(dir);
         } catch (IOException e) {
             throw new StorageException("directory " + dir + " founded a group that existed already, and that could not"
-                + " be noted in it: " + e + "; move the directory away, and do not start it again", e);
+                + " be noted in it: " + Causes.of(e) + "; move the directory away, and do not start it again", e);
         }
     }
 
@@ -448,7 +453,8 @@ public final class MmapStorage implements Storage {
                     StoreMark.NAMED.erase(dir, disk);
                 }
             } catch (IOException e) {
-                LOGGER.log(System.Logger.Level.WARNING, StoreMark.NAMED.path(dir) + " cannot be changed (" + e
+                LOGGER.log(System.Logger.Level.WARNING, StoreMark.NAMED.path(dir) + " cannot be changed ("
+                    + Causes.of(e)
                     + "): check the disk's space and rights, and wipe this directory if it is ever replaced");
             }
         });
@@ -463,7 +469,8 @@ public final class MmapStorage implements Storage {
         try {
             return mark.names(dir, identity.storeId(), disk);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + e + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
+                + "; check its path and rights", e);
         }
     }
 
@@ -479,7 +486,7 @@ public final class MmapStorage implements Storage {
                     disk.forceDirectory(dir);
                 }
             } catch (IOException e) {
-                throw new StorageException(StoreMark.STATE_ON_DISK.path(dir) + " cannot be changed: " + e
+                throw new StorageException(StoreMark.STATE_ON_DISK.path(dir) + " cannot be changed: " + Causes.of(e)
                     + "; check the disk's space and rights, or delete that file", e);
             }
         });
@@ -539,7 +546,7 @@ public final class MmapStorage implements Storage {
                 lock.close();
             }
         } catch (IOException e) {
-            throw new StorageException("a lock could not be released: " + e.getMessage(), e);
+            throw new StorageException("a lock could not be released: " + Causes.of(e), e);
         }
     }
 }

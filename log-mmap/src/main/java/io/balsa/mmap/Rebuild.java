@@ -18,6 +18,7 @@ import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
 import io.balsa.mmap.snapshot.SnapshotDirectory;
 import io.balsa.mmap.snapshot.SnapshotReader;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
@@ -99,7 +100,7 @@ final class Rebuild {
                 held.close();
             }
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be prepared to be rebuilt: " + e
+            throw new RaftException("directory " + dir + " cannot be prepared to be rebuilt: " + Causes.of(e)
                 + "; check its path, rights and space, and do it again", e);
         }
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
 
@@ -200,7 +201,7 @@ final class SegmentPreparer implements Runnable {
     /** Says what can wait, where it happened, and why; what cannot wait has poisoned the log and is said there. */
     private void warn(String what, Throwable why) {
         if (!directories.failed()) {
-            LOGGER.log(System.Logger.Level.WARNING, what + ": " + runDirectory + ": " + why);
+            LOGGER.log(System.Logger.Level.WARNING, what + ": " + runDirectory + ": " + Causes.of(why));
         }
     }
 

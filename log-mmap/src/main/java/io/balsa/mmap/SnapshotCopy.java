@@ -19,6 +19,7 @@ import io.balsa.mmap.snapshot.SnapshotFormat.Header;
 import io.balsa.mmap.snapshot.SnapshotFormat.Summary;
 import io.balsa.mmap.snapshot.SnapshotReader;
 import io.balsa.mmap.snapshot.SnapshotWriter;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
@@ -143,7 +144,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
             disk.delete(target);
         } catch (IOException e) {
             final IOException there = new IOException(target + " is complete, but its name may not be durable: "
-                + why, why);
+                + Causes.of(why), why);
             there.addSuppressed(e);
             throw there;
         }

@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import io.balsa.mmap.snapshot.SnapshotDirectory;
 import io.balsa.mmap.snapshot.SnapshotFormat.Summary;
 import io.balsa.mmap.snapshot.SnapshotReader;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -96,7 +97,7 @@ public final class SnapshotList {
     }
 
     static RaftException unreadable(Path directory, IOException e) {
-        return new RaftException("directory " + directory + " cannot be read: " + e
+        return new RaftException("directory " + directory + " cannot be read: " + Causes.of(e)
             + "; check its path and rights, and the disk's health", e);
     }
 

@@ -3,6 +3,7 @@ package io.balsa.mmap;
 import java.io.IOException;
 import java.nio.file.Path;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /** Says which bytes of a segment the disk does not give, and why. */
@@ -13,10 +14,10 @@ final class UnreadableException extends RaftException {
     private final String why;
 
     UnreadableException(Path file, int position, IOException why) {
-        super(file + " cannot be read at " + position + ": " + why + "; check the disk, and start this node with "
-            + "BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost", why);
+        super(file + " cannot be read at " + position + ": " + Causes.of(why) + "; check the disk, and start this "
+            + "node with BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost", why);
         this.position = position;
-        this.why = why.toString();
+        this.why = Causes.of(why);
     }
 
     /** Returns where in the file the first of these bytes lies. */

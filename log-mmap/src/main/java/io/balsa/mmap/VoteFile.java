@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Storage.Identity;
@@ -290,7 +291,7 @@ final class VoteFile implements VoteStore, AutoCloseable {
         } catch (IOException e) {
             failed = true;
             throw new StorageException(file + ": term " + next.currentTerm + " could not be made durable: "
-                + e.getMessage() + "; stop this node and check the disk", e);
+                + Causes.of(e) + "; stop this node and check the disk", e);
         }
     }
 
@@ -328,7 +329,7 @@ final class VoteFile implements VoteStore, AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            throw new IOException(file + " cannot be read at " + start + ": " + e, e);
+            throw new IOException(file + " cannot be read at " + start + ": " + Causes.of(e), e);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 
@@ -183,7 +184,7 @@ final class ZeroedAhead implements AutoCloseable {
         try {
             disk.forcePart(channel, mapped, writtenFrom, writtenTo);
         } catch (IOException | RuntimeException | Error e) {
-            progress.poison(segment.file + ": force failed: " + e
+            progress.poison(segment.file + ": force failed: " + Causes.of(e)
                 + "; nothing since counts as durable, stop this node and check the disk", e);
         }
         return clock.getAsLong() - startNs;

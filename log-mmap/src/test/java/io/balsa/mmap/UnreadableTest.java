@@ -97,7 +97,7 @@ class UnreadableTest {
         makeBad(5);
         final List<String> lines = new ArrayList<>();
         LogDump.dump(dir, lines::add, disk);
-        assertEquals(1, lines.stream().filter(line -> line.contains("cannot be read: java.io.IOException")).count());
+        assertEquals(1, lines.stream().filter(line -> line.contains("cannot be read: ")).count());
         assertEquals(COUNT - 1, lines.stream().filter(line -> line.contains("entry index ")).count(), lines.toString());
     }
 

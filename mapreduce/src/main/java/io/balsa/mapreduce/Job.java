@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.mapreduce.JobSpec.JobClasses;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.raft.spi.Causes;
 
 /**
  * Describes a job, step by step; {@link #spec()} the last step. Classes are named and not passed as
@@ -328,7 +329,7 @@ public final class Job {
         try {
             return HeldJars.of(jars);
         } catch (final IOException e) {
-            throw new InvalidJobException(String.valueOf(e.getMessage()), e);
+            throw new InvalidJobException(Causes.of(e), e);
         }
     }
 

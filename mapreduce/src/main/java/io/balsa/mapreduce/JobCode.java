@@ -10,6 +10,7 @@ import io.balsa.mapreduce.code.ContextLoader;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.JobLoader;
 import io.balsa.mapreduce.hadoop.KeyRules;
+import io.balsa.raft.spi.Causes;
 
 /**
  * The classes of a job, found and looked over; makes an object of each for every task that needs one.
@@ -61,7 +62,7 @@ public final class JobCode implements AutoCloseable {
         try {
             return JobLoader.open(jars);
         } catch (final IOException e) {
-            throw new InvalidJobException(String.valueOf(e.getMessage()), e);
+            throw new InvalidJobException(Causes.of(e), e);
         }
     }
 
@@ -187,7 +188,7 @@ public final class JobCode implements AutoCloseable {
             try {
                 urlLoader.close();
             } catch (final IOException e) {
-                throw new InvalidJobException("a jar of job " + spec.name() + " cannot be closed: " + e, e);
+                throw new InvalidJobException("a jar of job " + spec.name() + " cannot be closed: " + Causes.of(e), e);
             }
         });
     }

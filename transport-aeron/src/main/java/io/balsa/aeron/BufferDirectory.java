@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.Trees;
 
@@ -98,7 +99,7 @@ record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String desc
             Files.createDirectories(directory);
             return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
-            throw new TransportException("cannot use " + directory + " for network buffers: " + e.getMessage()
+            throw new TransportException("cannot use " + directory + " for network buffers: " + Causes.of(e)
                 + "; make it writable or name another directory", e);
         }
     }

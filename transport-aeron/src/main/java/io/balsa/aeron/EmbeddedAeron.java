@@ -15,6 +15,7 @@ import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.balsa.aeron.internal.seal.Gates;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -92,7 +93,7 @@ final class EmbeddedAeron implements AutoCloseable {
             CloseHelper.quietCloseAll(driver, bell);
             directory.remove();
             throw new TransportException("cannot start the media driver in " + directory.path() + ": "
-                + e.getMessage() + "; check free space and permissions there", e);
+                + Causes.of(e) + "; check free space and permissions there", e);
         }
     }
 

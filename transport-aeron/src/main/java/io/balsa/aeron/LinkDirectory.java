@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.balsa.aeron.internal.seal.Gates;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.Trees;
 import org.agrona.CloseHelper;
@@ -63,7 +64,7 @@ final class LinkDirectory implements AutoCloseable {
                 lock.close();
             }
         } catch (IOException e) {
-            throw new TransportException("cannot use " + base + " for network buffers: " + e
+            throw new TransportException("cannot use " + base + " for network buffers: " + Causes.of(e)
                 + "; make it writable or name another directory", e);
         }
     }

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
+import io.balsa.raft.spi.Causes;
+
 /**
  * Makes the folders of the buffers again when somebody removed them, and tells the operator: cleaners of temporary
  * files do that, and so does systemd when the node's user logs out. Buffers in use outlive their names, but without the
@@ -51,7 +53,8 @@ final class RemovedFolders {
         } catch (IOException e) {
             if (!toldOfFailure) {
                 toldOfFailure = true;
-                operator.accept(removed + ", and the folder cannot be made again: " + e + "; restart this node");
+                operator.accept(removed + ", and the folder cannot be made again: " + Causes.of(e)
+                    + "; restart this node");
             }
         }
     }

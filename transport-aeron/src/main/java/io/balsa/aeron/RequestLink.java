@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.aeron.exceptions.AeronException;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TimerSlack;
@@ -273,7 +274,7 @@ public final class RequestLink implements AutoCloseable {
             loop();
         } catch (RuntimeException | Error e) {
             failure = Optional.of("link " + address + " has stopped: "
-                + String.valueOf(e instanceof TransportException ? e.getMessage() : e).lines().findFirst().orElse(""));
+                + Causes.of(e));
             GuardedLogger.of(RequestLink.class).log(System.Logger.Level.ERROR, failure.get(),
                 e instanceof TransportException ? null : e);
         } finally {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.driver.FeedbackDelayGenerator;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 
@@ -39,7 +40,8 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         try {
             selector = Selector.open();
         } catch (IOException e) {
-            throw new TransportException("cannot wait for datagrams: " + e + "; check the limit for open files", e);
+            throw new TransportException("cannot wait for datagrams: " + Causes.of(e)
+                + "; check the limit for open files", e);
         }
     }
 
@@ -64,7 +66,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
                 try {
                     selector.selectNow(SocketBell::tellReader);
                 } catch (IOException e) {
-                    throw new TransportException("cannot release a closed socket: " + e, e);
+                    throw new TransportException("cannot release a closed socket: " + Causes.of(e), e);
                 }
                 ring(); // the look may have used up a ring that was meant for the next wait
             }
@@ -101,7 +103,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
             selector.select(SocketBell::tellReader, Math.max(1, (waitNs + MILLI_NS - 1) / MILLI_NS));
             lookHoldsUntilNs = System.nanoTime() + LOOK_HOLDS_NS;
         } catch (IOException e) {
-            throw new TransportException("cannot wait for datagrams: " + e, e);
+            throw new TransportException("cannot wait for datagrams: " + Causes.of(e), e);
         }
     }
 
@@ -126,7 +128,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         try {
             selector.close();
         } catch (IOException e) {
-            throw new TransportException("cannot stop waiting for datagrams: " + e, e);
+            throw new TransportException("cannot stop waiting for datagrams: " + Causes.of(e), e);
         }
     }
 }

@@ -7,6 +7,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnresolvedAddressException;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 
 /**
@@ -37,7 +38,7 @@ record SocketBuffers(int receive, int send) {
             throw new TransportException("cannot listen on UDP " + bind + ": " + e.getMessage()
                 + "; bind an address of this host", e);
         } catch (IOException e) {
-            throw new TransportException("cannot listen on UDP " + bind + ": " + e.getMessage()
+            throw new TransportException("cannot listen on UDP " + bind + ": " + Causes.of(e)
                 + "; check the address and the limits for open files and sockets", e);
         }
     }
@@ -52,7 +53,8 @@ record SocketBuffers(int receive, int send) {
             channel.bind(new InetSocketAddress(host, 0));
             return new Endpoint(host, ((InetSocketAddress) channel.getLocalAddress()).getPort());
         } catch (IOException | UnresolvedAddressException e) {
-            throw new TransportException("cannot listen on UDP " + host + ": " + e + "; bind an address of this host",
+            throw new TransportException("cannot listen on UDP " + host + ": " + Causes.of(e)
+                + "; bind an address of this host",
                 e);
         }
     }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.spi.Causes;
 
 /**
  * Remembers across restarts which committed membership has listed a newcomer's directory, or that none has yet. The
@@ -77,7 +78,8 @@ final class AdmissionMark {
             Files.writeString(file, owner + index + "\n", US_ASCII, CREATE, WRITE, TRUNCATE_EXISTING, SYNC);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("cannot write " + file + " (" + e + "), and may ask to join again at its next "
+            return Optional.of("cannot write " + file + " (" + Causes.of(e)
+                + "), and may ask to join again at its next "
                 + "start; check the directory's rights and space");
         }
     }

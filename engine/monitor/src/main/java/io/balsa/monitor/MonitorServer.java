@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
@@ -69,7 +70,7 @@ public final class MonitorServer implements AutoCloseable {
 
     private static RaftException cannotListen(HttpSettings settings, IOException cause) {
         return new RaftException("cannot serve HTTP on " + settings.bind() + ":" + settings.port() + " ("
-            + cause.getMessage() + "); stop what uses it, or choose another HTTP port or bind address", cause);
+            + Causes.of(cause) + "); stop what uses it, or choose another HTTP port or bind address", cause);
     }
 
     /** Shows this monitor from now on, and returns this server. */

@@ -26,6 +26,7 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.OnDisk;
@@ -336,7 +337,8 @@ public final class BalsaNode {
         try {
             state.clear();
         } catch (IOException e) {
-            throw new StorageException("the state on disk cannot be cleared: " + e + "; check its rights and the"
+            throw new StorageException("the state on disk cannot be cleared: " + Causes.of(e)
+                + "; check its rights and the"
                 + " disk's health, or remove it", e);
         }
     }

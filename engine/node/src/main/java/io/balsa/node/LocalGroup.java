@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 
@@ -95,7 +96,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
-            throw new RaftException("member " + id + " could not be closed: " + e, e);
+            throw new RaftException("member " + id + " could not be closed: " + Causes.of(e), e);
         }
     }
 

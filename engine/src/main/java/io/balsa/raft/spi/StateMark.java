@@ -42,7 +42,8 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
         try {
             return state.open().map(StateMark::decode);
         } catch (IOException e) {
-            throw new StorageException("the state on disk cannot be opened: " + e + "; check its path, its rights and"
+            throw new StorageException("the state on disk cannot be opened: " + Causes.of(e)
+                + "; check its path, its rights and"
                 + " the disk's health", e);
         }
     }

@@ -8,9 +8,10 @@
  * but after a slow call of the state machine another takes over and sees all earlier writes. Adapters must therefore
  * ignore the identity of the calling thread.
  *
- * <p>Four classes here are tools for both sides of a port. {@link io.balsa.raft.spi.TimerSlack} and
+ * <p>Five classes here are tools for both sides of a port. {@link io.balsa.raft.spi.TimerSlack} and
  * {@link io.balsa.raft.spi.Threads} are for code that runs threads of its own, {@link io.balsa.raft.spi.StateHash} is
- * for state machines, and {@link io.balsa.raft.spi.Trees} deletes folders.
+ * for state machines, {@link io.balsa.raft.spi.Trees} deletes folders, and {@link io.balsa.raft.spi.Causes} words the
+ * cause of a failure.
  *
  * <h2>State on disk</h2>
  * The node calls an {@code OnDisk} machine as follows:

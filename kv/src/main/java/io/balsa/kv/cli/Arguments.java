@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 import io.balsa.cli.UsageException;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /** Keys and values are bytes; a command line is text. */
@@ -35,7 +36,7 @@ final class Arguments {
         try {
             return System.in.readAllBytes();
         } catch (final IOException e) {
-            throw new RaftException("standard input cannot be read: " + e.getMessage(), e);
+            throw new RaftException("standard input cannot be read: " + Causes.of(e), e);
         }
     }
 }

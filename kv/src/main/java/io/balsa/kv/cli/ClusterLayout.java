@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import io.balsa.cli.UsageException;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**
@@ -147,7 +148,9 @@ record ClusterLayout(Path dir, int nodes, int port, int raftPort) {
                 OwnerOnly.createDirectories(nodeDir(node));
             } catch (final IOException e) {
                 throw new RaftException(
-                    nodeDir(node) + " cannot be created: " + e + "; give --dir a folder that can be written", e);
+                    nodeDir(node) + " cannot be created: " + Causes.of(e)
+                        + "; give --dir a folder that can be written",
+                    e);
             }
         }
     }
@@ -162,7 +165,7 @@ record ClusterLayout(Path dir, int nodes, int port, int raftPort) {
         try {
             binding.tryOn(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         } catch (final IOException e) {
-            throw new RaftException(protocol + " port " + port + " of " + HOST + " cannot be used (" + e.getMessage()
+            throw new RaftException(protocol + " port " + port + " of " + HOST + " cannot be used (" + Causes.of(e)
                 + "); stop what uses it, or choose another " + option, e);
         }
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**
@@ -53,6 +54,7 @@ record FoundingMark(Path dir) {
     }
 
     private RaftException unwritable(IOException e) {
-        return new RaftException("directory " + dir + " cannot be written: " + e + "; check its path and rights", e);
+        return new RaftException("directory " + dir + " cannot be written: " + Causes.of(e)
+            + "; check its path and rights", e);
     }
 }

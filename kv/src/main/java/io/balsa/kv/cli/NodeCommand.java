@@ -27,6 +27,7 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Command;
@@ -281,7 +282,7 @@ final class NodeCommand implements Callable<Integer> {
                 // what is written means nothing, only the end does
             }
         } catch (final IOException e) {
-            Messages.error("standard input cannot be read (" + e.getMessage() + "), so the parent counts as gone");
+            Messages.error("standard input cannot be read (" + Causes.of(e) + "), so the parent counts as gone");
         }
     }
 }

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.spi.Causes;
 
 /**
  * Writes every line of one node to its log file, and to the console those that need attention. The console never waits
@@ -154,7 +155,8 @@ final class NodeOutput implements Consumer<String> {
             fileFails = false;
         } catch (final IOException e) {
             if (!fileFails) {
-                console.out.accept("balsa: " + file + " cannot be written (" + e + "), so all lines of node " + id
+                console.out.accept("balsa: " + file + " cannot be written (" + Causes.of(e) + "), so all lines of node "
+                    + id
                     + " are shown here; check the disk's space and rights");
             }
             fileFails = true;

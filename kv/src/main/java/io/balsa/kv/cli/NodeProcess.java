@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**
@@ -47,7 +48,7 @@ final class NodeProcess {
             child.environment().keySet().removeIf(variable -> variable.startsWith(NodeSettings.PREFIX));
             process = child.start();
         } catch (final IOException e) {
-            throw new RaftException("node " + id + " cannot be started: " + e.getMessage(), e);
+            throw new RaftException("node " + id + " cannot be started: " + Causes.of(e), e);
         }
         final NodeProcess node = new NodeProcess(id, program.line(arguments), process, output);
         node.reader.start();

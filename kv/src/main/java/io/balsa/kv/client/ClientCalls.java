@@ -20,6 +20,7 @@ import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.resp.StoreWords;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.PackedReply;
+import io.balsa.raft.spi.Causes;
 
 /**
  * Makes a client's calls in its session, at whichever node leads. A write keeps its number over every attempt; a number
@@ -183,7 +184,7 @@ public final class ClientCalls implements AutoCloseable {
         if (e instanceof UnknownHostException) {
             return "the name is unknown here";
         }
-        return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        return Causes.of(e);
     }
 
     private static byte[] ascii(String text) {

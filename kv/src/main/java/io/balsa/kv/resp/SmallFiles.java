@@ -10,6 +10,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
+import io.balsa.raft.spi.Causes;
+
 /** Reads certificates, secrets and settings. Every failure is an {@link IllegalArgumentException} of one line. */
 public final class SmallFiles {
     private static final int MOST_BYTES = 4 << 20;
@@ -52,7 +54,7 @@ public final class SmallFiles {
         return new IllegalArgumentException(file + " cannot be read (" + switch (e) {
             case NoSuchFileException absent -> "no such file";
             case AccessDeniedException denied -> "permission denied";
-            default -> e.getMessage();
+            default -> Causes.of(e);
         } + "); check its path and rights", e);
     }
 }

@@ -53,6 +53,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MetricSink;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 
@@ -167,7 +168,7 @@ public final class RespServer implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new RaftException("cannot listen on TCP " + address + " (" + e.getMessage()
+            throw new RaftException("cannot listen on TCP " + address + " (" + Causes.of(e)
                 + "); stop what uses it, or choose another port or bind address", e);
         }
     }

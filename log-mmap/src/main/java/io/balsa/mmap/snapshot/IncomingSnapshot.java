@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.SnapshotStore.Receiving;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StorageException;
@@ -68,7 +69,7 @@ final class IncomingSnapshot implements Receiving {
     }
 
     private static StorageException failed(Path file, IOException e) {
-        return new StorageException("snapshot " + file + " cannot be received: " + e
+        return new StorageException("snapshot " + file + " cannot be received: " + Causes.of(e)
             + "; check the disk's space and health", e);
     }
 

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.disk.ForwardingDisk;
 import io.balsa.mmap.snapshot.SnapshotFormat.Header;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -115,7 +116,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             return snapshot;
         } catch (IOException e) { // perhaps for a moment only, so the file keeps its name
             throw new StorageException(
-                "snapshot " + file + " cannot be read: " + e + "; check the disk and its rights, and start "
+                "snapshot " + file + " cannot be read: " + Causes.of(e) + "; check the disk and its rights, and start "
                     + "this node with BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost",
                 e);
         }
@@ -159,7 +160,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
                 return snapshot;
             } catch (IOException e) {
                 throw new StorageException("snapshot of entry " + header.index() + " in " + directory
-                    + " cannot be saved: " + e + "; the log stays as it is, check the disk's space and health", e);
+                    + " cannot be saved: " + Causes.of(e)
+                    + "; the log stays as it is, check the disk's space and health", e);
             } finally {
                 deleteQuietly(unfinished);
             }
@@ -270,7 +272,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         try {
             disk.delete(file);
         } catch (IOException e) {
-            LOGGER.log(System.Logger.Level.WARNING, file + " cannot be deleted: " + e + "; the next start tries again");
+            LOGGER.log(System.Logger.Level.WARNING, file + " cannot be deleted: " + Causes.of(e)
+                + "; the next start tries again");
         }
     }
 
@@ -280,7 +283,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
                 try {
                     snapshot.channel.close();
                 } catch (IOException e) {
-                    LOGGER.log(System.Logger.Level.WARNING, snapshot.file + " cannot be closed: " + e);
+                    LOGGER.log(System.Logger.Level.WARNING, snapshot.file + " cannot be closed: " + Causes.of(e));
                 }
             }
         }
@@ -362,7 +365,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     }
 
     private static StorageException unreadable(Path file, IOException e) {
-        return new StorageException("snapshot " + file + " cannot be read: " + e + "; check the disk's health", e);
+        return new StorageException("snapshot " + file + " cannot be read: " + Causes.of(e)
+            + "; check the disk's health", e);
     }
 
     private void requireOpen() {

@@ -15,6 +15,7 @@ import io.balsa.mmap.snapshot.SnapshotFormat.Digest;
 import io.balsa.mmap.snapshot.SnapshotFormat.Footer;
 import io.balsa.mmap.snapshot.SnapshotFormat.Header;
 import io.balsa.mmap.snapshot.SnapshotFormat.Summary;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 
@@ -222,7 +223,7 @@ public final class SnapshotReader extends InputStream {
         } catch (ClosedChannelException e) {
             throw e;
         } catch (IOException e) {
-            throw new IOException(file + " cannot be read at " + at + ": " + e, e);
+            throw new IOException(file + " cannot be read at " + at + ": " + Causes.of(e), e);
         }
     }
 

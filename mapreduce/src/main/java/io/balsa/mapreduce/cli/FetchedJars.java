@@ -9,6 +9,7 @@ import java.util.Map;
 
 import io.balsa.mapreduce.Engine;
 import io.balsa.mapreduce.Locations;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /** Keeps local copies of the jars that are given by URI, until the job has ended. */
@@ -36,7 +37,7 @@ final class FetchedJars implements AutoCloseable {
             engine.fetch(jar, copy, settings);
             return copy.toString();
         } catch (final IOException e) {
-            throw new RaftException("jar " + jar + " cannot be fetched: " + e + "; check java.io.tmpdir", e);
+            throw new RaftException("jar " + jar + " cannot be fetched: " + Causes.of(e) + "; check java.io.tmpdir", e);
         }
     }
 
@@ -47,7 +48,7 @@ final class FetchedJars implements AutoCloseable {
                 Files.deleteIfExists(copy);
                 Files.delete(copy.getParent());
             } catch (final IOException e) {
-                Main.say("warning: " + copy.getParent() + " is left: " + e + "; remove it");
+                Main.say("warning: " + copy.getParent() + " is left: " + Causes.of(e) + "; remove it");
             }
         }
     }

@@ -22,6 +22,7 @@ import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.hadoop.IdleSettings;
 import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.samples.Samples;
+import io.balsa.raft.spi.Causes;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -129,7 +130,7 @@ final class JobOptions {
         try {
             return HeldJars.of(jars.stream().map(Locations::of).map(localJar).toList());
         } catch (final IOException e) {
-            throw new InvalidJobException(e.getMessage(), e);
+            throw new InvalidJobException(Causes.of(e), e);
         }
     }
 

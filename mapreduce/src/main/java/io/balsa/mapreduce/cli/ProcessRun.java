@@ -17,6 +17,7 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Threads;
 
 /** One job whose tasks run in processes: what a task does to its process costs no other task more than time. */
@@ -111,7 +112,7 @@ final class ProcessRun implements AutoCloseable {
                     + (start < RESTARTS ? "; another one takes its place" : "; it is not replaced again"));
             }
         } catch (IOException e) {
-            Main.say("a worker cannot be started: " + e.getMessage());
+            Main.say("a worker cannot be started: " + Causes.of(e));
         } catch (InterruptedException e) {
             // nobody interrupts it
         }

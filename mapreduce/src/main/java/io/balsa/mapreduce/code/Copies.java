@@ -2,13 +2,14 @@ package io.balsa.mapreduce.code;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+
+import io.balsa.raft.spi.Causes;
 
 /** Copies jars and side files into a folder. Each failure is one line that names the file. */
 public final class Copies {
@@ -57,7 +58,7 @@ public final class Copies {
             return target.toString();
         } catch (final IOException e) {
             throw new IOException(role + " " + source + " cannot be copied to " + folder + ": "
-                + (e instanceof FileSystemException ? e : e.getMessage()), e);
+                + Causes.of(e), e);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Trees;
 
@@ -49,7 +50,7 @@ public final class HeldJars implements AutoCloseable {
         try {
             folder = Optional.of(Files.createTempDirectory("balsa-jars-").toAbsolutePath().normalize());
         } catch (final IOException e) {
-            throw new IOException("the job's jars cannot be copied: " + e + "; check java.io.tmpdir", e);
+            throw new IOException("the job's jars cannot be copied: " + Causes.of(e) + "; check java.io.tmpdir", e);
         }
         Runtime.getRuntime().addShutdownHook(atExit);
         paths = List.copyOf(new Copies(folder.get(), false).jars(jars));
@@ -95,7 +96,8 @@ public final class HeldJars implements AutoCloseable {
         try (JobLoader loader = LOADERS.get(paths)) {
             LOADERS.values().removeIf(held -> held == loader);
         } catch (final IOException e) {
-            GuardedLogger.of(HeldJars.class).log(System.Logger.Level.WARNING, "a job's jar cannot be closed: " + e);
+            GuardedLogger.of(HeldJars.class).log(System.Logger.Level.WARNING, "a job's jar cannot be closed: "
+                + Causes.of(e));
         }
         ORIGINALS.remove(paths);
         removeCopies();

@@ -30,6 +30,7 @@ import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Threads;
@@ -345,7 +346,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
                 Thread.interrupted(); // with the mark no park would last
             }
         } catch (RuntimeException | Error e) { // nobody foresaw it, and whoever asks must not wait for what has died
-            failure = Optional.of("the coordinator has stopped: " + e);
+            failure = Optional.of("the coordinator has stopped: " + Causes.of(e));
             GuardedLogger.of(Coordinator.class).log(System.Logger.Level.ERROR, failure.get(), e);
             answerAll(afterDeath(failure.get()));
             disk.shutdown();

@@ -13,6 +13,7 @@ import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.Seals;
 import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.raft.spi.Causes;
 
 /** Copies a job's jars and side files into its folder at submission, so that all tasks see the same content. */
 public final class FrozenFiles {
@@ -41,7 +42,7 @@ public final class FrozenFiles {
             HeldJars.share(spec.jars(), jars);
             return spec.withCopies(jars, files);
         } catch (final IOException e) {
-            throw new InvalidJobException(e.getMessage(), e);
+            throw new InvalidJobException(Causes.of(e), e);
         }
     }
 
@@ -50,7 +51,7 @@ public final class FrozenFiles {
             return JobFiles.makeWorkDir(JobFiles.submittedDir(spec, jobId));
         } catch (final IOException e) {
             throw new InvalidJobException("the folder of job " + spec.name() + " cannot be made in " + spec.workDir()
-                + ": " + e + "; choose another place", e);
+                + ": " + Causes.of(e) + "; choose another place", e);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.task.JobFiles;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Trees;
 
@@ -42,7 +43,7 @@ public final class JobFolder {
             }
         } catch (final IOException | UncheckedIOException e) {
             GuardedLogger.of(JobFolder.class).log(System.Logger.Level.WARNING, "files of job " + spec.name()
-                + " are left in " + JobFiles.workDir(spec, jobId) + " or " + spec.outDir() + ": " + e
+                + " are left in " + JobFiles.workDir(spec, jobId) + " or " + spec.outDir() + ": " + Causes.of(e)
                 + "; remove them");
         }
     }

@@ -29,6 +29,7 @@ import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.Copies;
 import io.balsa.mapreduce.code.Seals;
 import io.balsa.mapreduce.streaming.SideFiles;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Trees;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -71,7 +72,7 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
                     files.put(file.getKey(), content.relativize(Path.of(copy)).toString());
                 }
             } catch (final IOException e) {
-                throw new InvalidJobException(e.getMessage(), e);
+                throw new InvalidJobException(Causes.of(e), e);
             }
             final Path packed = scratch.resolve("archive");
             final String name = "balsa-" + pack(content, packed);

@@ -10,6 +10,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.raft.spi.Causes;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 
@@ -43,7 +44,7 @@ public final class SparkEngine implements Engine {
         try {
             new Storage(RemoteFiles.source().of(SparkSettings.of(settings, System.getenv()))).fetch(uri, copy);
         } catch (final IOException e) {
-            throw new InvalidJobException(e.getMessage(), e);
+            throw new InvalidJobException(Causes.of(e), e);
         }
     }
 

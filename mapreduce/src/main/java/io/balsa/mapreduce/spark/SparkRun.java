@@ -22,6 +22,7 @@ import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskException;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Trees;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaRDD;
@@ -163,7 +164,7 @@ final class SparkRun {
                 return cause.getMessage();
             }
         }
-        return String.valueOf(thrown.getMessage()).lines().findFirst().orElse(thrown.toString());
+        return Causes.of(thrown);
     }
 
     private void publish(Staging staging, TaskReport all) throws JobFailedException {
@@ -171,7 +172,7 @@ final class SparkRun {
             staging.publish(all.outputs());
         } catch (final IOException e) {
             throw new JobFailedException("the outputs of job " + spec.name() + " cannot be published: "
-                + e.getMessage(), e);
+                + Causes.of(e), e);
         }
     }
 

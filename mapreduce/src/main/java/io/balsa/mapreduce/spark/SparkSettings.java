@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.raft.spi.Causes;
 import org.apache.spark.SparkConf;
 
 /** Gathers Spark's settings as spark-submit does: the caller's, then system properties, then spark-defaults.conf. */
@@ -48,7 +49,8 @@ final class SparkSettings {
         try (Reader text = Files.newBufferedReader(file)) {
             defaults.load(text);
         } catch (final IOException | IllegalArgumentException e) {
-            throw new InvalidJobException(file + " cannot be read: " + e + "; correct it, or set SPARK_CONF_DIR", e);
+            throw new InvalidJobException(file + " cannot be read: " + Causes.of(e)
+                + "; correct it, or set SPARK_CONF_DIR", e);
         }
         defaults.stringPropertyNames().stream().filter(name -> name.startsWith("spark."))
             .forEach(name -> conf.setIfMissing(name, defaults.getProperty(name).strip()));

@@ -13,6 +13,7 @@ import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.cli.UsageException;
 import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -59,7 +60,7 @@ final class ClientKeygenCommand implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage());
         } catch (IOException e) {
-            throw new RaftException(list + " cannot be extended: " + e + "; check its path and rights", e);
+            throw new RaftException(list + " cannot be extended: " + Causes.of(e) + "; check its path and rights", e);
         }
         System.out.println("wrote " + file + ", and added " + name + " to " + list);
     }

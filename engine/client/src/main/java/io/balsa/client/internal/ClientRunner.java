@@ -18,6 +18,7 @@ import java.util.function.Function;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
@@ -102,7 +103,7 @@ public final class ClientRunner implements AutoCloseable {
             throw new RaftException("the caller was interrupted before the group answered", e);
         } catch (ExecutionException e) { // anew, for the caller's stack
             throw new RaftException(e.getCause() instanceof RaftException refusal
-                ? String.valueOf(refusal.getMessage()) : String.valueOf(e.getCause()), e.getCause());
+                ? String.valueOf(refusal.getMessage()) : Causes.of(e.getCause()), e.getCause());
         }
     }
 
@@ -137,7 +138,7 @@ public final class ClientRunner implements AutoCloseable {
             agent.doWork();
         } catch (RuntimeException | Error e) { // the agent's state is in doubt, and its callers must not wait
             wakes.incrementAndGet();
-            tasks.add(() -> agent.end("the client has stopped: " + e + "; open another"));
+            tasks.add(() -> agent.end("the client has stopped: " + Causes.of(e) + "; open another"));
         }
         futures.release();
         final long dueNs = agent.dueNs();

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import io.balsa.raft.Feed;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public final class FeedDesk {
         return switch (feed) {
             case null -> Result.elsewhere(
                 (thrown instanceof CompletionException ? thrown.getCause() : thrown) instanceof RaftException refusal
-                    ? String.valueOf(refusal.getMessage()) : String.valueOf(thrown));
+                    ? String.valueOf(refusal.getMessage()) : Causes.of(thrown));
             case Feed.Gone<byte[]> gone -> Result.gone(gone.reason());
             case Feed.Batch<byte[]> batch when batch.entries().isEmpty() && !member.leadership().hasLeader() ->
                 Result.elsewhere("it knows no leader"); // it may be cut off, while the others apply more

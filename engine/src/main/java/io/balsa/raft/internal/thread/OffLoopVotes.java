@@ -3,6 +3,7 @@ package io.balsa.raft.internal.thread;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.Transport;
@@ -98,7 +99,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
                 } catch (RuntimeException e) {
                     failure = e;
                 } catch (Throwable e) {
-                    failure = new StorageException("the vote in term " + term + " could not be forced (" + e
+                    failure = new StorageException("the vote in term " + term + " could not be forced (" + Causes.of(e)
                         + "): this node stops, since it cannot know what its disk holds", e);
                 }
                 Thread.interrupted(); // a mark that the store left: with it no park lasts

@@ -16,6 +16,7 @@ import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.SnapshotReply;
 import io.balsa.kv.server.Replica;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 
@@ -63,7 +64,7 @@ public final class SnapshotDesk implements AutoCloseable {
             return KvReply.Failure.error(OptionNames.translate(String.valueOf(e.getMessage())));
         } catch (IOException e) {
             close();
-            return KvReply.Failure.error("the snapshot cannot be read: " + e + "; check this node's disk");
+            return KvReply.Failure.error("the snapshot cannot be read: " + Causes.of(e) + "; check this node's disk");
         }
     }
 

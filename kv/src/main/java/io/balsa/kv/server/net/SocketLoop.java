@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 
@@ -57,7 +58,7 @@ public final class SocketLoop implements AutoCloseable {
         try {
             selector = Selector.open();
         } catch (IOException e) {
-            throw new RaftException("cannot wait for clients (" + e.getMessage()
+            throw new RaftException("cannot wait for clients (" + Causes.of(e)
                 + "); this process may need more file descriptors", e);
         }
         thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);

@@ -11,6 +11,7 @@ import java.util.function.BiConsumer;
 
 import io.balsa.kv.resp.DeniedException;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Explains why the client port of a peer is out of reach, and logs its loss and its return once each. Any thread. */
@@ -69,7 +70,7 @@ final class UnreachablePeers {
     }
 
     private static String cause(IOException failure) {
-        final String reason = String.valueOf(failure.getMessage()).replaceAll("\\p{Cntrl}", " ");
+        final String reason = Causes.of(failure).replaceAll("\\p{Cntrl}", " ");
         return switch (failure) {
             case UnknownHostException unknown -> "the name is unknown here: check DNS and its --advertise";
             case SocketTimeoutException silence ->

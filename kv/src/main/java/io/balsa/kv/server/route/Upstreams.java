@@ -15,6 +15,7 @@ import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.net.RareWarning;
+import io.balsa.raft.spi.Causes;
 
 /** Idle connections to other nodes, for any thread to borrow for one round. */
 public final class Upstreams implements AutoCloseable {
@@ -87,7 +88,7 @@ public final class Upstreams implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 throw new IOException("was not reached, since this node is closing", e);
             } catch (ExecutionException e) {
-                throw new IOException(e.getCause().getMessage(), e.getCause());
+                throw new IOException(Causes.of(e.getCause()), e.getCause());
             }
         }
     }
@@ -128,7 +129,7 @@ public final class Upstreams implements AutoCloseable {
     /** Logs that a connection was found dead. */
     void fellSilent(int peer, HostPort address, IOException failure) {
         silences.log(System.nanoTime(), "a connection to node " + peer + " at TCP " + address + " is dead ("
-            + failure.getMessage() + "); its requests are repeated on a new one. Unless that node has stopped or "
+            + Causes.of(failure) + "); its requests are repeated on a new one. Unless that node has stopped or "
             + "paused, check for a firewall or NAT that forgets connections");
     }
 

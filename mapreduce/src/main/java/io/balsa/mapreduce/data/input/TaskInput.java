@@ -5,6 +5,7 @@ import java.io.InputStream;
 
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.TaskControl;
+import io.balsa.raft.spi.Causes;
 
 /** Reads a file for a task: lets other tasks compute while the disk works, and names the file if it cannot be read. */
 final class TaskInput {
@@ -30,7 +31,7 @@ final class TaskInput {
         } catch (final RuntimeException e) {
             throw e;
         } catch (final Exception e) {
-            throw new IOException("reading was interrupted: " + e, e);
+            throw new IOException("reading was interrupted: " + Causes.of(e), e);
         }
     }
 

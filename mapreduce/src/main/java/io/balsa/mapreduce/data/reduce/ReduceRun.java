@@ -29,6 +29,7 @@ import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Sums;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskException;
+import io.balsa.raft.spi.Causes;
 
 /** One attempt of a reduce task. */
 public final class ReduceRun {
@@ -180,7 +181,7 @@ public final class ReduceRun {
         } catch (final RuntimeException e) {
             throw e;
         } catch (final Exception e) {
-            throw new IOException("making the output durable was interrupted: " + e, e);
+            throw new IOException("making the output durable was interrupted: " + Causes.of(e), e);
         }
     }
 

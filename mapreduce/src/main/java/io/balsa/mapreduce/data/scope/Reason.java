@@ -1,8 +1,11 @@
 package io.balsa.mapreduce.data.scope;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+
+import io.balsa.raft.spi.Causes;
 
 /** What an exception says, in one line. */
 public final class Reason {
@@ -19,8 +22,8 @@ public final class Reason {
             return failure.getReason();
         }
         final String message = String.valueOf(thrown.getMessage()).lines().findFirst().orElse("");
-        final String line = thrown instanceof IOException && thrown.getMessage() != null
-            ? message : thrown.getClass().getSimpleName() + ": " + message;
+        final String line = thrown instanceof IOException || thrown instanceof UncheckedIOException
+            ? Causes.of(thrown) : thrown.getClass().getSimpleName() + ": " + message;
         return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + "...";
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.balsa.raft.OpenSnapshot;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ final class Downloads {
             try {
                 return snapshot.state().readNBytes(CHUNK_BYTES);
             } catch (IOException e) {
-                throw new RaftException("its snapshot cannot be read: " + e + "; check the disk", e);
+                throw new RaftException("its snapshot cannot be read: " + Causes.of(e) + "; check the disk", e);
             }
         }
     }
