@@ -1,32 +1,37 @@
 package io.balsa.mmap;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.balsa.raft.spi.GuardedLogger;
+
 /** What a class says to the log of the program, instead of the console. */
 final class LogLines extends Handler implements AutoCloseable {
     private final Logger logger;
-    private final List<String> lines = new ArrayList<>();
+    private final List<String> lines = new CopyOnWriteArrayList<>();
 
     LogLines(Class<?> type) {
+        GuardedLogger.flush();
         logger = Logger.getLogger(type.getName());
         logger.addHandler(this);
         logger.setUseParentHandlers(false);
     }
 
-    synchronized List<String> all() {
+    List<String> all() {
+        GuardedLogger.flush();
         return List.copyOf(lines);
     }
 
-    synchronized void clear() {
+    void clear() {
+        GuardedLogger.flush();
         lines.clear();
     }
 
     @Override
-    public synchronized void publish(LogRecord line) {
+    public void publish(LogRecord line) {
         lines.add(line.getMessage());
     }
 
@@ -37,6 +42,7 @@ final class LogLines extends Handler implements AutoCloseable {
 
     @Override
     public void close() {
+        GuardedLogger.flush();
         logger.setUseParentHandlers(true);
         logger.removeHandler(this);
     }

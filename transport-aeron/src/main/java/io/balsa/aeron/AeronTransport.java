@@ -93,13 +93,13 @@ public final class AeronTransport implements Transport {
             .flatMap(own -> AddressLookup.ask(own, names));
         ownAddress = OwnAddress.of(config, known.values());
         final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, known.values());
-        unreachable.ifPresent(tuning.threads()::warnHere);
+        unreachable.ifPresent(tuning.threads()::warn);
         toldUnreachable = unreachable.isPresent();
         final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, SocketBuffers.WANTED);
         SocketBuffers.granted(config.bind().forSnapshots(), forSnapshots(bound), SocketBuffers.WANTED);
         gates = new Gates(config.clusterKey(),
             new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers), tuning.threads()::warn);
-        gates.exposure(bound).ifPresent(tuning.threads()::warnHere);
+        gates.exposure(bound).ifPresent(tuning.threads()::warn);
         final BufferDirectory directory = BufferDirectory.choose(config, sockets, loopback);
         plan = directory.plan();
         shortestDatagram = plan.controlMtu();

@@ -94,7 +94,7 @@ public final class RequestLink implements AutoCloseable {
         }
         streams = new LinkStreams(aeron, own, role.stream(), new Arrivals());
         address = streams.awaitSocket();
-        keys = role.keys().map(list -> new KeyWatch(list, TransportThreads.UNNAMED::warnHere));
+        keys = role.keys().map(list -> new KeyWatch(list, TransportThreads.UNNAMED::warn));
         role.gates().exposure(new InetSocketAddress(own.getAddress(), address.port()))
             .ifPresent(line -> GuardedLogger.of(RequestLink.class).log(System.Logger.Level.WARNING, line));
         thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port()).unstarted(this::run);

@@ -10,12 +10,7 @@ record TransportThreads(String name) {
         Thread.ofPlatform().daemon().name(name + "-" + job).start(task);
     }
 
-    /** Warns on a thread of its own: the loop must not wait for a log file. */
     void warn(String message) {
-        start("warning", () -> warnHere(message));
-    }
-
-    void warnHere(String message) {
         GuardedLogger.of(AeronTransport.class)
             .log(System.Logger.Level.WARNING, equals(UNNAMED) ? message : name + ": " + message);
     }

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 /** A named transport says which member it belongs to. */
 class TransportThreadsTest {
     @Test
-    void aWarningAndItsThreadBeginWithTheName() throws Exception {
+    void aWarningBeginsWithTheNameAndIsWrittenByAnotherThread() throws Exception {
         final Logger logger = Logger.getLogger(AeronTransport.class.getName());
         final CompletableFuture<String> said = new CompletableFuture<>();
         logger.setFilter(line -> !line.getMessage().endsWith("is silent")
             || !said.complete(Thread.currentThread().getName() + " " + line.getMessage()));
         try {
             EmbeddedAeron.Tuning.named("orders-0").threads().warn("node 1 is silent");
-            assertEquals("orders-0-warning orders-0: node 1 is silent", said.get(1, TimeUnit.MINUTES));
+            assertEquals("balsa-logging orders-0: node 1 is silent", said.get(1, TimeUnit.MINUTES));
         } finally {
             logger.setFilter(null);
         }

@@ -339,7 +339,7 @@ public final class NodeRunner<R extends @Nullable Object> {
         ended = true;
         LockSupport.unpark((loop == first ? second : first).thread());
         end.complete(status.failure());
-        log.flush(LOG_NS);
+        GuardedLogger.flush();
     }
 
     /** Goes on with the next step whatever this one throws; the first failure is the node's. */
@@ -487,13 +487,14 @@ public final class NodeRunner<R extends @Nullable Object> {
                 final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
                 log.warn(what + stays.thread().getName() + ", which has not come back from " + stays.place()
                     + "; the rest follows when that returns");
-                log.flush(LOG_NS);
+                GuardedLogger.flush();
             }
         }
         if (ended) {
             listeners.awaitEnd(LOG_NS);
             leaderListeners.awaitEnd(LOG_NS);
             futures.close(LOG_NS);
+            GuardedLogger.flush(); // the last events
         }
     }
 

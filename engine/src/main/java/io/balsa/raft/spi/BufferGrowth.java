@@ -11,9 +11,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the memory for a buffer that starts small and grows under load. It allocates and warns on a thread of its own,
- * since the JDK sleeps for half a second before it refuses direct memory, and log handlers may block. After a refusal
- * it rests, since each one also costs a garbage collection. Any thread.
+ * Finds the memory for a buffer that starts small and grows under load. It allocates on a thread of its own, since the
+ * JDK sleeps for half a second before it refuses direct memory. After a refusal it rests, since each one also costs a
+ * garbage collection. Any thread.
  */
 @NullMarked
 public final class BufferGrowth {
@@ -95,7 +95,6 @@ public final class BufferGrowth {
             end(allocator.apply(bytes), null);
         } catch (OutOfMemoryError e) {
             end(null, e);
-            over.complete(null); // before a log handler can block
             LOGGER.log(System.Logger.Level.WARNING, node + ": " + buffer + " cannot grow to " + (bytes >> 20) + " MiB ("
                 + e.getMessage() + "), so fewer commands can be under way; " + remedy(e));
         } finally {

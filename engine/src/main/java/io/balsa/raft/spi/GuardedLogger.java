@@ -5,10 +5,13 @@ import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs for threads that must go on whatever the program's log handlers do. What a handler throws goes to standard
- * error, with the message, and an interrupt mark that it leaves is cleared.
+ * Logs for threads that must go on whatever the program's log handlers do. All these loggers share one queue, whose
+ * thread calls the handlers. Behind a handler that blocks, 1,000 lines wait; further ones are dropped and counted. What
+ * a handler throws goes to standard error, with the message, and an interrupt mark that it leaves is cleared.
  */
 public final class GuardedLogger implements System.Logger {
+    private static final LogQueue QUEUE = new LogQueue(GuardedLogger::writeGap);
+
     private final System.Logger logger;
 
     private GuardedLogger(System.Logger logger) {
@@ -25,6 +28,11 @@ public final class GuardedLogger implements System.Logger {
         return new GuardedLogger(System.getLogger(name));
     }
 
+    /** Waits until the handlers have received all lines, and a second at most. A node's close calls it. */
+    public static void flush() {
+        QUEUE.flush();
+    }
+
     @Override
     public String getName() {
         return logger.getName();
@@ -38,13 +46,27 @@ public final class GuardedLogger implements System.Logger {
     @Override
     public void log(Level level, @Nullable ResourceBundle bundle, @Nullable String message,
                     @Nullable Throwable thrown) {
-        guard(message, thrown, () -> logger.log(level, bundle, message, thrown));
+        queue(message, thrown, () -> logger.log(level, bundle, message, thrown));
     }
 
     @Override
     public void log(Level level, @Nullable ResourceBundle bundle, @Nullable String format,
                     @Nullable Object @Nullable... values) {
-        guard(format, null, () -> logger.log(level, bundle, format, values));
+        queue(format, null, () -> logger.log(level, bundle, format, values));
+    }
+
+    private static void queue(@Nullable String message, @Nullable Throwable trace, Runnable logging) {
+        QUEUE.add(() -> guard(message, trace, logging));
+    }
+
+    private static void writeGap(long lines) {
+        try {
+            final String message = lines + " log lines were dropped while a log handler blocked; check what reads "
+                + "this process's log";
+            guard(message, null, () -> System.getLogger(GuardedLogger.class.getName()).log(Level.WARNING, message));
+        } catch (OutOfMemoryError e) {
+            // the lines that follow matter more
+        }
     }
 
     private static void guard(@Nullable String message, @Nullable Throwable trace, Runnable logging) {

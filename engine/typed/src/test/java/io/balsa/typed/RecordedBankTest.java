@@ -23,6 +23,7 @@ import io.balsa.node.BalsaNode;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandId;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.DirectoryArchive;
@@ -152,6 +153,7 @@ class RecordedBankTest {
         engine.setFilter(logger.getFilter());
         try (TypedNode<Open, Account> node = startWithHash(1)) {
             node.submit(new Open("eve", 0, null), PATIENCE).orElseThrow();
+            GuardedLogger.flush();
             assertTrue(warnings.getLast().matches(".*lost Account.balance \\(@JsonProperty\\): .*is \\w+, not \\w+.*"),
                 warnings.getLast());
             node.raft().takeSnapshot().join();
@@ -188,6 +190,7 @@ class RecordedBankTest {
         try (TypedNode<Open, Account> node = TypedNode.start(BalsaNode.development(dir.resolve("0")), bank)) {
             assertEquals(Map.of("ada", new Account(100, 0, null), "bob", new Account(100, -5, null)),
                 node.read(bank::snapshot, PATIENCE));
+            GuardedLogger.flush();
             assertTrue(warnings.getFirst().contains("Open.pin (@JsonIgnore), Account.balance (@JsonProperty), "
                 + "Account.overdrawn (@JsonProperty)"), warnings.getFirst());
             assertRefusesLosses(node, withPin);

@@ -1,6 +1,7 @@
 package io.balsa.kv.cli;
 
 import io.balsa.cli.group.OptionNames;
+import io.balsa.raft.spi.GuardedLogger;
 
 /** Writes messages to stderr, one line each; stdout carries only results. */
 final class Messages {
@@ -8,6 +9,7 @@ final class Messages {
     }
 
     static void info(String message) {
+        GuardedLogger.flush(); // what was logged earlier comes first
         System.err.println(line(message));
     }
 

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import io.balsa.raft.spi.GuardedLogger;
 
 /** Which jobs a group takes, and in which format, by its level and its heap. */
 @Timeout(60)
@@ -291,9 +292,11 @@ final class SubmissionTest {
                 .spec().withHadoopRules(need);
         final List<String> warnings = new ArrayList<>();
         final Logger logger = Logger.getLogger(Warnings.class.getName());
+        GuardedLogger.flush();
         logger.setFilter(said -> !warnings.add(said.getMessage()));
         try {
             client(service, Duration.ofSeconds(30)).submit(id, spec);
+            GuardedLogger.flush();
         } finally {
             logger.setFilter(null);
         }

@@ -137,7 +137,7 @@ class ProposalRingTest {
         try {
             memoryLacks = true;
             assertFalse(CompletableFuture.supplyAsync(() -> offer(0, 0, 200_000)).get(1, TimeUnit.MINUTES));
-            assertEquals("node-growth", warnedOn.get(1, TimeUnit.MINUTES));
+            assertEquals("balsa-logging", warnedOn.get(1, TimeUnit.MINUTES));
             assertFalse(offerOnALoop(200_000));
         } finally {
             logger.setFilter(null);
