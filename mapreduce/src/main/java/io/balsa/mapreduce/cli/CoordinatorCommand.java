@@ -85,19 +85,13 @@ final class CoordinatorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        OptionNames.translateOutputOf(Logger.getLogger(""), CoordinatorCommand::forOperators);
+        OptionNames.translateOutputOf(Logger.getLogger(""));
         final Optional<MonitorServer> server = http.settings().map(settings -> MonitorServer.open(settings));
         try {
             return run(server);
         } finally {
             server.ifPresent(open -> open.close());
         }
-    }
-
-    /** Rewrites a message of the engine, whose advice is for authors of state machines. */
-    static String forOperators(String message) {
-        return OptionNames.translate(message).replaceFirst("Make the state machine faster(, or the commands smaller)?",
-            "This host may be busy; if that repeats, give the coordinator more processor time or memory");
     }
 
     private int run(Optional<MonitorServer> server) throws InterruptedException {

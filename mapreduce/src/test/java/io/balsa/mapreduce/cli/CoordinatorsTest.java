@@ -169,14 +169,6 @@ final class CoordinatorsTest {
         assertTrue(said.err().contains("start it with --rebuild"), said.err());
     }
 
-    @Test
-    void theEnginesAdviceForSlowCallsIsRewritten() throws IOException {
-        final String advice = "Make the state machine faster";
-        assertTrue(Files.readString(Path.of("../engine/src/main/java/io/balsa/raft/internal/Warnings.java"))
-            .contains(advice), "the engine's words have changed, so CoordinatorCommand must follow");
-        assertTrue(CoordinatorCommand.forOperators(advice + ", or the commands smaller").endsWith("time or memory"));
-    }
-
     private void found(int count) throws InterruptedException {
         IntStream.range(0, count).forEach(id -> founders.put(id, raft(id)));
         founders.keySet().forEach(id -> running.put(id, CoordinatorNode.start(new CoordinatorNode.Options(id, founders,

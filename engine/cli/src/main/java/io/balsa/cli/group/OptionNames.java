@@ -14,12 +14,14 @@ public final class OptionNames {
     private OptionNames() {
     }
 
-    /** Returns the message with options in the place of the API. */
+    /** Returns the message with options in the place of the API, and with advice that an operator can follow. */
     public static String translate(String message) {
         return message.replace("BalsaNode.rebuild(true)", "--rebuild")
             .replace("BalsaNode.bootstrap(true)", "--bootstrap")
             .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
-            .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu");
+            .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu")
+            .replaceFirst("Make the state machine faster(, or the commands smaller)?",
+                "This host may be busy; if that repeats, give this process more processor time or memory");
     }
 
     /** Translates all that the present handlers of this logger write. */

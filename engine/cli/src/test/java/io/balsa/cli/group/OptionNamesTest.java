@@ -36,6 +36,14 @@ final class OptionNamesTest {
         assertTrue(written.toString(UTF_8).contains("--rebuild, --unsafe-recover or --bind"), written.toString(UTF_8));
     }
 
+    @Test
+    void theEnginesAdviceForSlowCallsIsRewritten() throws IOException {
+        final String advice = "Make the state machine faster";
+        assertTrue(Files.readString(Path.of("../src/main/java/io/balsa/raft/internal/Warnings.java")).contains(advice),
+            "the engine's words have changed, so OptionNames must follow");
+        assertTrue(OptionNames.translate(advice + ", or the commands smaller").matches("This host .*time or memory"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"engine", "engine/node", "log-mmap", "transport-aeron"})
     void theLibrariesNameNoOptionOfThePrograms(String module) throws IOException {
