@@ -13,10 +13,10 @@ import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durations;
 
-/** Keeps a node's last five minutes of rates and latencies, and its last events, for the page. Any thread. */
+/** Keeps a node's last five minutes of rates and latencies, and its last leaders, for the page. Any thread. */
 final class History {
     private static final int MOST_POINTS = 300;
-    private static final int MOST_EVENTS = 50;
+    private static final int MOST_LEADERS = 50;
 
     /**
      * Describes one second.
@@ -32,13 +32,8 @@ final class History {
     record Leader(long atMs, long term, int leader, long leaderlessMs) {
     }
 
-    record Note(long atMs, String text) {
-    }
-
     private final Deque<Point> points = new ArrayDeque<>();
-    // Kept apart, so that frequent snapshots do not push the elections out.
     private final Deque<Leader> leaders = new ArrayDeque<>();
-    private final Deque<Note> notes = new ArrayDeque<>();
     private Instant divergedAt = Instant.MIN;
 
     synchronized void add(Sample sample) {
@@ -68,14 +63,12 @@ final class History {
             divergedAt = at;
         }
         if (event instanceof RaftEvent.LeaderChanged change) {
-            keep(leaders, MOST_EVENTS,
+            keep(leaders, MOST_LEADERS,
                 new Leader(at.toEpochMilli(), change.term(), change.leaderId(), change.leaderless().toMillis()));
-        } else if (!(event instanceof RaftEvent.RoleChanged)) {
-            keep(notes, MOST_EVENTS, new Note(at.toEpochMilli(), event.describe()));
         }
     }
 
-    private static <T> void keep(Deque<T> last, int most, T item) {
+    static <T> void keep(Deque<T> last, int most, T item) {
         if (last.size() == most) {
             last.removeFirst();
         }
@@ -88,10 +81,6 @@ final class History {
 
     synchronized List<Leader> leaders() {
         return List.copyOf(leaders);
-    }
-
-    synchronized List<Note> notes() {
-        return List.copyOf(notes);
     }
 
     /** Stays true for five minutes: long enough for a scrape, though the majority may decide within milliseconds. */

@@ -39,8 +39,14 @@ public final class Monitor implements AutoCloseable {
     private final List<Consumer<MetricSink>> sources;
     private final Optional<Supplier<List<JobProgress>>> jobs;
     private final Supplier<Optional<String>> unreadiness;
+    private final Optional<Supplier<StoreUsage>> store;
+    private final Optional<String> clusterName;
     private final History history = new History();
-    private final RaftListener listener = history::onEvent;
+    private final Events events = new Events();
+    private final RaftListener listener = (event, at) -> {
+        history.onEvent(event, at);
+        events.onEvent(event, at);
+    };
     private final HealthCheck check = new HealthCheck();
     private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -55,6 +61,8 @@ public final class Monitor implements AutoCloseable {
         private Optional<Path> directory = Optional.empty();
         private Optional<Supplier<List<JobProgress>>> jobs = Optional.empty();
         private Supplier<Optional<String>> unreadiness = Optional::empty;
+        private Optional<Supplier<StoreUsage>> store = Optional.empty();
+        private Optional<String> clusterName = Optional.empty();
 
         private Builder(RaftNode<?> node) {
             this.node = Objects.requireNonNull(node, "node");
@@ -78,6 +86,18 @@ public final class Monitor implements AutoCloseable {
         /** Adds the service's jobs to the page, oldest first. The source is called by any thread. */
         public Builder jobs(Supplier<List<JobProgress>> source) {
             jobs = Optional.of(source);
+            return this;
+        }
+
+        /** Adds a store's keys, fill and clients to the page. The source is called by any thread. */
+        public Builder store(Supplier<StoreUsage> source) {
+            store = Optional.of(source);
+            return this;
+        }
+
+        /** Names the cluster on the page, which otherwise shows only its id. */
+        public Builder clusterName(String name) {
+            clusterName = Optional.of(name);
             return this;
         }
 
@@ -107,6 +127,8 @@ public final class Monitor implements AutoCloseable {
         sources = List.copyOf(builder.sources);
         jobs = builder.jobs;
         unreadiness = builder.unreadiness;
+        store = builder.store;
+        clusterName = builder.clusterName;
         final RaftMetrics first = node.metrics();
         sample = new Sample(Instant.now(), first, first, Health.STARTING);
     }
@@ -153,6 +175,8 @@ public final class Monitor implements AutoCloseable {
         sample = next;
         sampledNs = System.nanoTime();
         history.add(next);
+        events.onPeers(now.status().role(), now.status().peers(), next.at());
+        store().ifPresent(usage -> events.onStore(usage, next.at()));
         subscribers.forEach(Runnable::run);
     }
 
@@ -185,6 +209,18 @@ public final class Monitor implements AutoCloseable {
 
     History history() {
         return history;
+    }
+
+    Events events() {
+        return events;
+    }
+
+    Optional<String> clusterName() {
+        return clusterName;
+    }
+
+    Optional<StoreUsage> store() {
+        return store.map(Supplier::get);
     }
 
     Optional<DiskUsage> disk() {

@@ -13,11 +13,11 @@ import io.balsa.raft.spi.Membership;
 record PageState(String cluster, int id, long nowMs, Role role, long term, Integer leader, long commit, long applied,
                  Health health, List<String> troubles, List<Member> members, List<RaftStatus.Stage> stages,
                  Snapshot snapshot, Space disk, Space heap, List<History.Point> points, List<History.Leader> leaders,
-                 List<History.Note> notes, List<JobProgress> jobs) {
+                 List<Events.Note> notes, List<JobProgress> jobs, String name, StoreUsage store) {
     private static final Gson GSON = new Gson();
 
-    /** Describes a member; only a leader knows {@code lag} and {@code why}. */
-    record Member(int id, boolean votes, String address, String page, Long lag, String why) {
+    /** Describes a member; only a leader knows {@code lag}, {@code why} and {@code silent}. */
+    record Member(int id, boolean votes, String address, String page, Long lag, String why, boolean silent) {
     }
 
     record Snapshot(long index, boolean writing, long atMs) {
@@ -43,7 +43,8 @@ record PageState(String cluster, int id, long nowMs, Role role, long term, Integ
                 disk.map(usage -> usage.newestSnapshotMs().orElse(0)).orElse(0L)),
             disk.map(usage -> new Space(usage.size() - usage.free(), usage.size())).orElse(null),
             new Space(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory()), history.pointsAfter(second),
-            history.leaders(), history.notes(), monitor.jobs().orElse(null));
+            history.leaders(), monitor.events().notes(), monitor.jobs().orElse(null),
+            monitor.clusterName().orElse(null), monitor.store().orElse(null));
     }
 
     private static Member member(Membership.Member member, Sample sample, Addresses addresses) {
@@ -54,7 +55,8 @@ record PageState(String cluster, int id, long nowMs, Role role, long term, Integ
             .map(match -> Math.max(0, sample.status().commitIndex() - match));
         return new Member(member.id(), member.votes() || member.voted(), member.address(),
             addresses.pageOf(member).orElse(null), lag.orElse(null),
-            follower.flatMap(each -> Diagnosis.ofFollower(each, sample.before())).orElse(null));
+            follower.flatMap(each -> Diagnosis.ofFollower(each, sample.before())).orElse(null),
+            follower.filter(each -> !each.peer().connected()).isPresent());
     }
 
     String json() {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.Outcome;
@@ -89,12 +90,16 @@ class PageTest {
 
         nodes.removeFirst().close();
         await("#verdict", "Node [12] leads");
-        await("#node-0", "not answer the leader");
-        await("#elections", "Node [12] leads[^]*Node 0 leads");
+        await("#node-0", "Lost: does not answer the leader");
+        await("#events", "Gets no answer from node 0");
+        await("#elections", "Node [12] leads[^]*after the loss was noticed[^]*Node 0 leads");
         assertTrue(Integer.parseInt(browser.evaluate("document.querySelectorAll('.lane:has(span)').length")) >= 2);
 
         nodes.removeFirst().close();
-        await("#verdict", "No leader");
+        await("#verdict", "No leader: writes are refused");
+        await("#detail", "Lost: node 0, node 1");
+        await("#node-1 .state.bad", "Lost");
+        await("#events", "Knows no leader");
         browser.screenshot(Path.of("target/screenshots/no-leader.png"));
         nodes.removeFirst().close();
         await("#verdict", "No member answers");
@@ -119,6 +124,32 @@ class PageTest {
             browser.setDark(true);
             assertNotEquals(light, browser.evaluate(background));
             browser.screenshot(Path.of("target/screenshots/jobs.png"));
+        }
+    }
+
+    @Test
+    void aFullStoreShowsOnAPhoneAndItsNameStaysText() throws IOException {
+        nodes.add(Watched.alone(dir, MACHINE, true));
+        final AtomicReference<StoreUsage> store =
+            new AtomicReference<>(new StoreUsage(1_234_567, 159 << 20, 160 << 20, true, 12));
+        try (Monitor monitor = Monitor.of(nodes.getFirst().node()).store(store::get)
+            .clusterName("<i>orders</i>" + "x".repeat(90)).start()) {
+            browser.resize(360, 900);
+            browser.open(URI.create(nodes.getFirst().http().serve(monitor, Access.OPEN).url()));
+            await("#verdict", "The store is full: writes that add data are refused");
+            await("#store", "1,234,567[^]*12[^]*99%[^]*159 MiB of 160 MiB");
+            await("#events", "The store is full");
+            await("#cluster", "<i>orders<.i>");
+            assertEquals("true", browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+            assertEquals("true", browser.evaluate("""
+                (row => {
+                  const height = row.offsetHeight;
+                  row.lastChild.textContent = '24.9 ms';
+                  return row.offsetHeight === height && row.lastChild.scrollWidth === row.lastChild.clientWidth;
+                })(document.querySelector('#stage-total'))"""), "a figure keeps to one line");
+            browser.screenshot(Path.of("target/screenshots/full.png"));
+            store.set(new StoreUsage(1, 1 << 20, 160 << 20, false, 12));
+            await("#verdict", "Node 0 leads");
         }
     }
 

@@ -3,6 +3,7 @@
 const TIMEOUT_MS = 4000;
 const WINDOW_S = 300;
 const MOST_TERMS = 20;
+const MOST_NOTES = 20;
 
 /** Keeps what one address has answered. */
 class Source {
@@ -10,8 +11,11 @@ class Source {
   answers = false;
   refusal = null;
   points = [];
+  /** When this page lost the node, and when it had it back. */
+  notes = [];
   settled = false;
   #asking = false;
+  #aheadMs = 0;
 
   constructor(url) {
     this.url = url;
@@ -21,6 +25,8 @@ class Source {
     // The node slows down repeated wrong passwords, so a refused one is not sent again.
     if (this.#asking || (this.refusal?.status === 401 && this.refusal.login === login)) return;
     this.#asking = true;
+    const wasLost = this.state && !this.answers;
+    const answered = this.answers;
     try {
       const response = await fetch(`${this.url}state?after=${this.points.at(-1)?.second ?? 0}`, {
         headers: {...login},
@@ -32,6 +38,7 @@ class Source {
       this.answers = state != null && state.cluster === (cluster ?? state.cluster);
       if (this.answers) {
         this.state = state;
+        this.#aheadMs = state.nowMs - Date.now();
         this.points = [...this.points, ...state.points].slice(-WINDOW_S);
       }
     } catch {
@@ -41,6 +48,13 @@ class Source {
       this.#asking = false;
       this.settled = true;
     }
+    if (answered && !this.answers && !this.refusal) this.#note('TROUBLE', 'stopped answering this page');
+    if (wasLost && this.answers) this.#note('RELIEF', 'answers this page again');
+  }
+
+  /** Dates an event by the node's clock, so that it sorts among the node's own. */
+  #note(kind, text) {
+    this.notes = [...this.notes, {atMs: Date.now() + this.#aheadMs, kind, text}].slice(-MOST_NOTES);
   }
 }
 
@@ -96,6 +110,11 @@ export class Cluster {
     return this.#known().filter(source => source.answers).map(source => source.state);
   }
 
+  /** Tells whether a member has answered this page before, and does not now. */
+  hasLost(id) {
+    return this.#known().some(source => source.state.id === id && !source.answers && !source.refusal);
+  }
+
   /** Returns, for each second up to the newest, the points of all members with the leader's first. */
   seconds() {
     const last = Math.floor(this.best().state.nowMs / 1000);
@@ -122,9 +141,14 @@ export class Cluster {
     });
   }
 
-  /** Returns the events of all members, newest first. */
+  /** Returns the events of all members, newest first. An event of the group comes once, and without an id. */
   notes() {
-    return this.#known().flatMap(({state}) => state.notes.map(note => ({...note, id: state.id})))
-      .sort((a, b) => b.atMs - a.atMs);
+    const seen = new Set();
+    return this.#known()
+      .flatMap(({state, notes}) => [...state.notes, ...notes].map(note => ({...note, id: state.id})))
+      .sort((a, b) => a.atMs - b.atMs)
+      .flatMap(note => note.kind !== 'GROUP' ? [note]
+        : seen.has(note.text) ? [] : seen.add(note.text) && [{...note, id: null}])
+      .reverse();
   }
 }

@@ -13,6 +13,8 @@ const STAGES = {
   answer: ['Answer', 'completing the caller'],
   total: ['Total', 'from the proposal to its answer'],
 };
+const DISK_FULL = 'disk is full';
+const NOTE_TONES = {TROUBLE: 'bad', RELIEF: 'good'};
 const $ = selector => document.querySelector(selector);
 const percent = share => `${100 * Math.max(0, Math.min(1, share || 0))}%`;
 const bar = (tone, ...shares) =>
@@ -29,10 +31,19 @@ let chosenStage = 'total';
 function judge(member, best) {
   const own = cluster.states().find(state => state.id === member.id);
   const troubles = [...new Set([member.why, ...own?.troubles ?? []].filter(Boolean))];
+  if (own?.store?.full) troubles.push('store is full');
   if (own && !own.health.ready && !troubles.length) troubles.push(own.health.reason);
   if (own && own.leader == null && !troubles.length) troubles.push('no leader');
-  if (troubles.length) return {member, own, tone: own?.health.live ? 'warn' : 'bad', text: troubles.join('; ')};
-  return own || best.role === 'LEADER' ? {member, own, tone: 'good', text: 'in step'}
+  const diskIsFull = troubles.includes(DISK_FULL);
+  const leaderJudges = best.role === 'LEADER';
+  if (!own && (leaderJudges ? member.silent : cluster.hasLost(member.id) || (best.leader == null && member.page))) {
+    return {member, lost: true, tone: 'bad', text: `lost: ${leaderJudges ? member.why : 'does not answer'}`};
+  }
+  if (troubles.length) {
+    return {member, own, diskIsFull, tone: own && !own.health.live ? 'bad' : 'warn', text: troubles.join('; ')};
+  }
+  if (!own && cluster.hasLost(member.id)) return {member, tone: 'warn', text: 'no answer to this page'};
+  return own || leaderJudges ? {member, own, tone: 'good', text: 'in step'}
     : {member, tone: '', text: member.page ? 'no answer to this page' : 'not known to this node'};
 }
 
@@ -40,22 +51,54 @@ function showVerdict(tone, verdict, detail) {
   $('#verdict').className = tone;
   fill($('#verdict'), verdict);
   fill($('#detail'), detail);
-  document.title = `${verdict} · Balsa`;
+  document.title = `${verdict} · ${cluster.home.state?.name || 'Balsa'}`;
 }
 
 function showSummary(best, rows) {
   const leads = `Node ${best.leader} leads in term ${best.term}`;
   const troubled = rows.filter(row => row.tone && row.tone !== 'good');
+  const describe = some => some.map(row => `Node ${row.member.id}: ${row.text}.`).join(' ');
+  const voters = rows.filter(row => row.member.votes);
+  const majority = Math.floor(voters.length / 2) + 1;
+  const leader = rows.find(row => row.member.id === best.leader);
+  const lost = rows.filter(row => row.lost).map(row => `node ${row.member.id}`);
+  const losses = lost.length ? ` Lost: ${lost.join(', ')}.` : '';
   if (best.leader == null) {
-    const voters = best.members.filter(member => member.votes).length;
-    showVerdict('bad', 'No leader', `An election needs ${Math.floor(voters / 2) + 1} of ${voters} voters.`);
+    showVerdict('bad', 'No leader: writes are refused',
+      `An election needs ${majority} of ${voters.length} voters.${losses}`);
+  } else if (leader?.diskIsFull) {
+    showVerdict('bad', 'The leader’s disk is full: writes are refused', describe(troubled));
+  } else if (best.store?.full) {
+    showVerdict('bad', 'The store is full: writes that add data are refused',
+      `Reads and deletes go on. Delete keys, or give the nodes more heap. ${leads}.${losses}`);
   } else if (troubled.length) {
-    showVerdict('warn', leads, troubled.map(row => `Node ${row.member.id}: ${row.text}.`).join(' '));
+    showVerdict('warn', leader?.lost ? `The leader, node ${best.leader}, does not answer` : leads, describe(troubled));
   } else if (best.role !== 'LEADER') {
     showVerdict('', leads, `As node ${best.id} sees it. The leader’s own page shows all members.`);
   } else {
     showVerdict('good', leads, rows.length > 1 ? `All ${rows.length} members are in step.` : 'It is the only member.');
   }
+}
+
+/** Shows keys and fill as the best informed member has them, and the clients of all that answer. */
+function showStore({store}) {
+  $('#store').hidden = !store;
+  if (!store) return;
+  const share = store.bytes / store.limit;
+  const tone = store.full ? 'bad' : share > 0.9 ? 'warn' : 'good';
+  const states = cluster.states();
+  const figure = (selector, value, ...rest) => element(selector, {}, element('b', {}, value), ...rest);
+  fill($('#store'),
+    figure('div', count(store.keys), store.keys === 1 ? 'key' : 'keys'),
+    figure('div', count(states.reduce((sum, state) => sum + (state.store?.clients ?? 0), 0)),
+      `connections at ${states.length} ${states.length === 1 ? 'node' : 'nodes'}`),
+    figure(`div.fill.${tone}`, `${Math.round(100 * share)}%`, `full: ${bytes(store.bytes)} of ${bytes(store.limit)}`,
+      bar(tone, share)));
+}
+
+function noteLine(note) {
+  return logLine(note.atMs, element('span.who', {}, note.id == null ? 'Group' : `Node ${note.id}`),
+    element(`p.state.${NOTE_TONES[note.kind] ?? ''}`, {}, note.text));
 }
 
 function spaceCell(label, space, describe) {
@@ -64,8 +107,8 @@ function spaceCell(label, space, describe) {
     space ? [describe(space), bar(share > 0.9 ? 'warn' : '', share)] : UNKNOWN);
 }
 
-function memberRow({member, own, tone, text}, best) {
-  const role = member.id === best.leader ? 'leader' : !member.votes ? 'learner'
+function memberRow({member, own, lost, tone, text}, best) {
+  const role = member.id === best.leader && !lost ? 'leader' : !member.votes ? 'learner'
     : own?.role.toLowerCase().replace('_', '-') ?? (tone === 'good' ? 'follower' : 'voter');
   const number = (label, value, note) =>
     element('td.number', {'data-label': label}, count(value), note && element('small', {}, note));
@@ -125,7 +168,8 @@ function showElections(best) {
   ]), element('small.ends', {}, element('span', {}, clock(fromMs)), element('span', {}, 'now')));
   fill($('#elections'), orElse(terms.map((term, i) => logLine(term.atMs,
     element('p', {}, `Node ${term.leader} leads term ${term.term}`,
-      i > 0 && term.leaderlessMs > 0 && element('span.muted', {}, `, elected in ${nanos(1e6 * term.leaderlessMs)}`))))
+      i > 0 && term.leaderlessMs > 0 && element('span.muted', {},
+        `, elected ${nanos(1e6 * term.leaderlessMs)} after the loss was noticed`))))
     .reverse(), 'No leader has been elected yet.'));
 }
 
@@ -157,17 +201,17 @@ function show() {
   } else {
     const best = source.state;
     const rows = best.members.map(member => judge(member, best));
-    fill($('#cluster'), `cluster ${best.cluster}`);
+    fill($('#cluster'), 'cluster ', best.name && [element('b', {}, best.name), ' · '], best.cluster);
     $('#metrics').href = `${(cluster.home.answers ? cluster.home : source).url}metrics`;
     showSummary(best, rows);
+    showStore(best);
     fill($('#members'), rows.map(row => memberRow(row, best)));
     showCharts();
     showStages();
     showElections(best);
     $('#jobs-section').hidden = !best.jobs;
     fill($('#jobs'), orElse((best.jobs ?? []).map(jobRow).reverse(), 'No job has been submitted.'));
-    fill($('#events'), orElse(cluster.notes().map(note =>
-      logLine(note.atMs, element('span', {}, `Node ${note.id}`), element('p', {}, note.text))), 'None so far.'));
+    fill($('#events'), orElse(cluster.notes().map(noteLine), 'None so far.'));
   }
 }
 
