@@ -17,11 +17,13 @@ import io.balsa.raft.spi.GuardedLogger;
 final class NodeHttp implements AutoCloseable {
     private final Optional<MonitorServer> server;
     private final boolean requiresCertificates;
+    private final String clusterName;
     private volatile Optional<Monitor> monitor = Optional.empty();
 
     /** Takes the port; only the probes are answered until {@link #serve}. */
     NodeHttp(KvNode.Options options, Protection protection) {
         requiresCertificates = protection.requiresCertificates();
+        clusterName = options.clusterName();
         server = options.http().map(settings -> protection.tls().isEmpty() ? MonitorServer.open(settings)
             : MonitorServer.open(settings, () -> engine(protection)));
         if (protection.tls().isEmpty() && server.filter(http -> http.isExposed()).isPresent()) {
@@ -40,7 +42,7 @@ final class NodeHttp implements AutoCloseable {
     void serve(RaftNode<?> raft, RespServer clients, Path dir) {
         server.ifPresent(http -> {
             final Monitor started = Monitor.of(raft).directory(dir).metrics(clients.metrics())
-                .unreadyWhen(clients::unreadiness).start();
+                .clusterName(clusterName).store(clients::usage).unreadyWhen(clients::unreadiness).start();
             monitor = Optional.of(started);
             http.serve(started, clients.httpAccess());
             final CompletableFuture<Void> unused = clients.confirmedUsers().thenAccept(users -> {

@@ -17,7 +17,7 @@ import io.balsa.node.GroupMembers;
  *
  * @param leader  the id of the one that leads; empty where none is known
  * @param members all of them, learners included; empty without a leader
- * @param faults  one for each member that is not well
+ * @param faults  one for each member that is not well; without a leader, for each that is missing
  */
 record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members, List<Fault> faults) {
     /**
@@ -32,7 +32,7 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
     static ClusterHealth of(List<NodeStatus> earlier, List<NodeStatus> answers) {
         final Optional<NodeStatus> leading = leaderOf(answers);
         if (leading.isEmpty()) {
-            return new ClusterHealth(Optional.empty(), List.of(), List.of());
+            return new ClusterHealth(Optional.empty(), List.of(), missing(answers));
         }
         final NodeStatus leader = leading.get();
         // A new leader may have dropped the end of its predecessor's log.
@@ -49,6 +49,24 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
                 .ifPresent(faults::add);
         }
         return new ClusterHealth(Optional.of(leader.id()), members, faults);
+    }
+
+    /** Without a leader, returns the members that have stopped or sent no status, by the newest list of members. */
+    private static List<Fault> missing(List<NodeStatus> answers) {
+        final List<Fault> faults = new ArrayList<>();
+        answers.stream().max(Comparator.comparingLong(NodeStatus::membersIndex)).ifPresent(newest -> {
+            for (final GroupMembers.Member member : membersOf(newest)) {
+                final Optional<NodeStatus> own = answers.stream()
+                    .filter(node -> node.id() == member.id() && Objects.equals(node.clusterId(), newest.clusterId()))
+                    .findFirst();
+                if (own.isEmpty()) {
+                    faults.add(new Fault(member.id(), "gave no answer", false));
+                } else if (own.get().failure() != null) {
+                    faults.add(new Fault(member.id(), "has stopped: " + own.get().failure(), false));
+                }
+            }
+        });
+        return faults;
     }
 
     private static Optional<NodeStatus> leaderOf(List<NodeStatus> answers) {

@@ -20,7 +20,7 @@ import io.balsa.raft.spi.Storage;
 public final class StatusTable {
     private static final List<String> HEADINGS =
         List.of("node", "role", "term", "leader", "first", "last", "durable", "commit", "applied", "snapshot", "taken",
-            "installed", "voter", "peers");
+            "installed", "voter", "keys", "fill", "peers");
     private static final String UNKNOWN = "-";
 
     private StatusTable() {
@@ -28,15 +28,24 @@ public final class StatusTable {
 
     /** Returns the table, and below it the members, the keys and what is amiss. */
     public static List<String> lines(List<StatusAnswer> answers) {
-        final List<String> lines =
-            aligned(Stream.concat(Stream.of(HEADINGS), answers.stream().map(StatusTable::row)).toList());
         final List<NodeStatus> nodes = StatusAnswer.statuses(answers);
+        final boolean hasStore = nodes.stream().anyMatch(node -> node.stateLimit() != null);
+        final List<String> lines = aligned(Stream.concat(Stream.of(HEADINGS), answers.stream().map(StatusTable::row))
+            .map(row -> hasStore ? row : withoutStore(row)).toList());
         nodes.stream().filter(node -> node.level() > 0).max(Comparator.comparingLong(NodeStatus::membersIndex))
             .map(StatusTable::members).ifPresent(lines::add);
         nodes.stream().filter(node -> !node.seal().equals(SealStatus.NONE))
             .forEach(node -> lines.add("node " + node.id() + ": " + node.seal().describe()));
         nodes.forEach(node -> addTroubles(node, lines));
+        nodes.stream().flatMap(node -> node.hindrances().stream())
+            .map(hindrance -> "node " + hindrance.node() + " " + hindrance.why()).distinct().forEach(lines::add);
         return lines;
+    }
+
+    private static List<String> withoutStore(List<String> row) {
+        final List<String> rest = new ArrayList<>(row);
+        rest.subList(HEADINGS.indexOf("keys"), HEADINGS.indexOf("peers")).clear();
+        return rest;
     }
 
     private static List<String> row(StatusAnswer answer) {
@@ -50,7 +59,14 @@ public final class StatusTable {
         return Stream.<Object>of(node.id(), Json.name(node.role()), node.term(),
             node.leader() < 0 ? UNKNOWN : node.leader(), node.firstIndex(), node.lastIndex(), node.durableIndex(),
             node.commitIndex(), node.appliedIndex(), snapshot(node), node.snapshotsTaken(), node.snapshotsInstalled(),
-            voter(node), peers(node)).map(String::valueOf).toList();
+            voter(node), node.keys() == null ? UNKNOWN : node.keys(), fill(node), peers(node))
+            .map(String::valueOf).toList();
+    }
+
+    /** Returns the state's share of its limit. */
+    private static String fill(NodeStatus node) {
+        return node.stateBytes() == null || node.stateLimit() == null ? UNKNOWN
+            : Math.round(100.0 * node.stateBytes() / node.stateLimit()) + "%";
     }
 
     private static String members(NodeStatus node) {
@@ -74,7 +90,7 @@ public final class StatusTable {
     }
 
     private static List<String> aligned(List<List<String>> rows) {
-        final int[] widths = new int[HEADINGS.size()];
+        final int[] widths = new int[rows.getFirst().size()];
         for (final List<String> row : rows) {
             for (int column = 0; column < widths.length; column++) {
                 widths[column] = Math.max(widths[column], row.get(column).length());

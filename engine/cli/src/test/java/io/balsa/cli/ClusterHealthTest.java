@@ -40,7 +40,17 @@ final class ClusterHealthTest {
     void withoutALeaderNothingIsWell() {
         final ClusterHealth health = health(SOUND_FOLLOWER, leader(true, true).replace("null", "\"the heap is full\""));
         assertFalse(health.isGood(false));
-        assertEquals("not ok; no leader is known", health.line(false));
+        assertTrue(health.line(false).startsWith("not ok; no leader is known"));
+    }
+
+    @Test
+    void withoutALeaderTheMissingMembersAreNamed() {
+        final String candidate = leaderAt(9, 9, 9, 9, 9).replace("\"role\":\"leader\"", "\"role\":\"candidate\"");
+        final ClusterHealth health = health(candidate,
+            SOUND_FOLLOWER.replace("\"id\":1", "\"id\":2").replace("null", "\"the disk is gone\""));
+        assertEquals("not ok; no leader is known; node 1 gave no answer; node 2 has stopped: the disk is gone; node 3 "
+            + "gave no answer", health.line(false));
+        assertFalse(health.mayImprove());
     }
 
     @Test

@@ -42,6 +42,16 @@ final class StatusTableTest {
     }
 
     @Test
+    void aStoreShowsItsKeysItsFillAndThatItIsFull() {
+        final List<String> lines = StatusTable.lines(List.of(new StatusAnswer.Answered("""
+            {"id":0,"role":"follower","voter":true,"keys":1200,"stateBytes":987,"stateLimit":1000,
+             "hindrances":[{"node":0,"why":"has a full store"}]}"""), new StatusAnswer.Unreachable("silent")));
+        assertEquals(List.of("voter  keys  fill  peers", "yes    1200  99%   -", "-      -     -     silent"),
+            lines.subList(0, 3).stream().map(line -> line.substring(lines.getFirst().indexOf("voter"))).toList());
+        assertEquals("node 0 has a full store", lines.getLast());
+    }
+
+    @Test
     void aNodeThatWasRemovedClaimsNoVote() {
         final List<StatusAnswer> table = new ArrayList<>();
         table.add(new StatusAnswer.Answered("""

@@ -50,8 +50,10 @@ final class StatusCommand implements Callable<Integer> {
         return StatusRequests.ask(addresses, timeout, options.credentials());
     }
 
+    /** Without a leader all known members are asked, so that the check can name the silent ones. */
     private List<String> followersNotAsked(List<NodeStatus> nodes) {
-        return nodes.stream().filter(NodeStatus::leads).flatMap(leader -> leader.peers().stream())
+        final boolean hasLeader = nodes.stream().anyMatch(NodeStatus::leads);
+        return nodes.stream().filter(node -> node.leads() || !hasLeader).flatMap(node -> node.peers().stream())
             .filter(peer -> peer.connected() && nodes.stream().noneMatch(node -> node.id() == peer.id()))
             .map(NodeStatus.Peer::resp).filter(address -> !address.isEmpty() && !options.cluster().contains(address))
             .distinct().toList();

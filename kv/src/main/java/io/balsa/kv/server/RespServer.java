@@ -44,6 +44,7 @@ import io.balsa.kv.server.pubsub.LeaderWatch;
 import io.balsa.kv.server.route.ClientPaths;
 import io.balsa.kv.server.route.Couriers;
 import io.balsa.kv.server.route.FollowerHeaps;
+import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.kv.server.route.LeaderPath;
 import io.balsa.kv.server.route.Router;
 import io.balsa.kv.server.route.SessionPool;
@@ -53,6 +54,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MetricSink;
+import io.balsa.monitor.StoreUsage;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -237,6 +239,13 @@ public final class RespServer implements AutoCloseable {
         return new StoreMetrics(shared, open);
     }
 
+    /** Returns what the page shows of the store. Does not wait. */
+    public StoreUsage usage() {
+        final GrowthGate gate = shared.router().gate();
+        return new StoreUsage(shared.machine().view().map().size(), shared.machine().heapBytes(), gate.limit(),
+            gate.isFull(), open.size());
+    }
+
     /** Tries the way to the leader from now on, for {@link #unreadiness} and the status. */
     public void watchWayToLeader(Duration electionTimeout) {
         final LeaderPath path = shared.node().paths().leader();
@@ -280,6 +289,7 @@ public final class RespServer implements AutoCloseable {
         while (!closed) {
             LockSupport.parkNanos(known ? FOLLOWERS_LOOK_NS : FIRST_LOOK_NS);
             known = !closed && shared.node().paths().followers().ask();
+            shared.router().gate().isFull(); // for the log of a node that nobody asks
         }
     }
 

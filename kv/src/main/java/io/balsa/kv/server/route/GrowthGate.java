@@ -7,6 +7,7 @@ import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
+import io.balsa.raft.spi.GuardedLogger;
 
 /**
  * Refuses commands by which the state would outgrow the heap of this node or of one that it leads. Asked before a
@@ -19,6 +20,7 @@ public final class GrowthGate {
 
     private final KvStateMachine machine;
     private final AtomicLong underWay = new AtomicLong();
+    private final Fullness fullness = new Fullness(GuardedLogger.of("io.balsa.kv.server.GrowthGate")::log);
     private volatile long followersLimit = Long.MAX_VALUE;
 
     GrowthGate(KvStateMachine machine) {
@@ -33,6 +35,11 @@ public final class GrowthGate {
     /** How large the state may grow. */
     public long limit() {
         return Math.min(machine.share().growth(), followersLimit);
+    }
+
+    /** Tells whether the store is full, and logs a change of that. Call it every few seconds at least. */
+    public boolean isFull() {
+        return fullness.look(machine.heapBytes(), limit(), false, System.nanoTime());
     }
 
     /** Returns what the command may add, for {@link #settled} when its fate is known, or {@link #REFUSED}. */
@@ -72,7 +79,9 @@ public final class GrowthGate {
         }
     }
 
+    /** Notes that a write is refused, and returns its answer. */
     KvReply.Failure refusal() {
+        fullness.look(machine.heapBytes(), limit(), true, System.nanoTime());
         return new KvReply.Failure(KvReply.Code.OOM, "command not allowed: the state takes "
             + HeapShare.mebibytes(machine.heapBytes()) + " of the " + HeapShare.mebibytes(limit())
             + " that the heap of "

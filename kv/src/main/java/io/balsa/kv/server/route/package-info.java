@@ -7,6 +7,7 @@
  * SharedReads  asks once whether the replica may be read, for all connections of a socket loop
  * LevelGate    holds back a command until the group has committed its level
  * GrowthGate   refuses writes for which a member lacks the heap
+ * Fullness     decides when the store counts as full, for the status, the page and the log
  * Trials       runs scripts at the leader, so that the log gets their effects
  * WriteOrder   offers scripts and plain writes in one order; InFlight predicts the state that they leave
  * </pre>

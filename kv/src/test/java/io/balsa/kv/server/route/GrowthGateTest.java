@@ -1,6 +1,7 @@
 package io.balsa.kv.server.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.cli.group.NodeStatus;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 import io.balsa.kv.resp.Connector;
@@ -55,6 +57,23 @@ final class GrowthGateTest {
                 assertEquals(2L, client.ask("DEL", "b", "c"));
             }
         }
+    }
+
+    @Test
+    void theStatusNamesAFullStoreUntilItHasRoom() throws IOException {
+        try (RespSocket client = nodes.client(0)) {
+            assertEquals("+OK", client.ask("SET", "a", "v".repeat(92_000)));
+            assertFalse(isFull(client));
+            assertOutOfMemory(client.ask("SET", "b", "v".repeat(10_000)));
+            assertTrue(isFull(client));
+            assertEquals(1L, client.ask("DEL", "a"));
+            assertFalse(isFull(client));
+        }
+    }
+
+    private static boolean isFull(RespSocket client) throws IOException {
+        return NodeStatus.parse((String) client.ask("BALSA.STATUS")).hindrances().stream()
+            .anyMatch(hindrance -> hindrance.node() == 0 && hindrance.why().startsWith("has a full store"));
     }
 
     /** Client libraries send the requests of many callers over one connection, as one pipeline. */
