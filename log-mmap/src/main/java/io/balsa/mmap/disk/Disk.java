@@ -44,8 +44,8 @@ public interface Disk {
     }
 
     /**
-     * Makes pages of a mapped file writable by a call, in place of a fault for each. A thread that waits for the disk
-     * in a fault holds up the garbage collector, and so all threads.
+     * Makes pages of a mapped file writable by a call, in place of a fault for each. The call reports a page that
+     * cannot be read or has no space, where a fault may end the process.
      *
      * @param mapping the address of the file's first byte
      * @return false where the system has no such call, so that nothing is known of the pages
@@ -126,7 +126,7 @@ public interface Disk {
 
     /** Returns the type of the file system that a directory lies on, as the mount table names it. */
     default String fileSystem(Path directory) throws IOException {
-        return Files.getFileStore(directory).type();
+        return Mounts.typeOf(directory);
     }
 
     /** Whether what is written over takes no space: not so where a file system copies on write. */
