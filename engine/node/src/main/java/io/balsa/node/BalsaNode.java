@@ -322,7 +322,7 @@ public final class BalsaNode {
             }
             final AeronTransport transport = AeronTransport.open(networkConfig(storage.identity().clusterId(), places),
                 storage.groupName() + "-" + id);
-            return new OpenNode(raft, storage, transport, preparation, places, loopThread);
+            return new OpenNode(dir, raft, storage, transport, preparation, places, loopThread);
         } catch (RuntimeException | Error e) {
             try {
                 storage.close();

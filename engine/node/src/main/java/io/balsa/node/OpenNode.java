@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ public final class OpenNode implements AutoCloseable {
 
     private static final System.Logger LOGGER = GuardedLogger.of(OpenNode.class);
 
+    private final Path dir;
     private final SortedMap<Integer, Endpoint> places;
     private final MmapStorage storage;
     private final AeronTransport transport;
@@ -42,8 +44,9 @@ public final class OpenNode implements AutoCloseable {
     private RaftConfig config;
     private boolean done;
 
-    OpenNode(RaftConfig config, MmapStorage storage, AeronTransport transport, Preparation preparation,
+    OpenNode(Path dir, RaftConfig config, MmapStorage storage, AeronTransport transport, Preparation preparation,
              SortedMap<Integer, Endpoint> places, ThreadOptions loopThread) {
+        this.dir = dir;
         this.config = config;
         this.storage = storage;
         this.transport = transport;
@@ -102,6 +105,7 @@ public final class OpenNode implements AutoCloseable {
         final WriterChoice choice = storage.writerChoice();
         LOGGER.log(System.Logger.Level.INFO, name + ": uses the log writer '"
             + choice.writer().name().toLowerCase(Locale.ROOT) + "', because " + choice.reason());
+        DataInMemory.warnOf(name, dir);
         return node;
     }
 

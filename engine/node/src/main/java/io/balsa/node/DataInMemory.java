@@ -1,0 +1,29 @@
+package io.balsa.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+
+import io.balsa.mmap.disk.Mounts;
+import io.balsa.raft.spi.GuardedLogger;
+
+/** Warns of a data directory that lies in memory. It has a logger of its own, which a benchmark can turn off. */
+final class DataInMemory {
+    private static final System.Logger LOGGER = GuardedLogger.of(DataInMemory.class);
+    private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs", "devtmpfs");
+
+    private DataInMemory() {
+    }
+
+    static void warnOf(String member, Path dir) {
+        try {
+            final String type = Mounts.typeOf(dir);
+            if (IN_MEMORY.contains(type)) {
+                LOGGER.log(System.Logger.Level.WARNING, member + ": " + dir + " is on " + type + ", which is memory: a "
+                    + "restart of the machine loses this member's log and vote; keep data that matters on a disk");
+            }
+        } catch (IOException e) {
+            LOGGER.log(System.Logger.Level.DEBUG, member + ": the file system of " + dir + " is unknown", e);
+        }
+    }
+}
