@@ -1,6 +1,8 @@
 package io.balsa.mmap;
 
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,14 +12,19 @@ import jnr.ffi.LibraryLoader;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.core.Jvm;
+import net.openhft.chronicle.core.OS;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
+import net.openhft.chronicle.core.shutdown.PriorityHook;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.queue.rollcycles.SparseRollCycles;
+import net.openhft.chronicle.threads.DiskSpaceMonitor;
 import net.openhft.chronicle.wire.DocumentContext;
 import net.openhft.posix.MAdviseFlag;
 import net.openhft.posix.PosixAPI;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -29,7 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * is asynchronous, skips pages and swallows errors.
  *
  * <p>The library's system properties are the embedder's: none stays set, and the builder overrides those that would
- * change this queue's files.
+ * change this queue's files. {@link ChronicleRuntime} keeps the library's own start from changing the JVM.
  *
  * <p>All methods belong to one thread at a time.
  */
@@ -37,18 +44,27 @@ final class Journal implements AutoCloseable {
     // Its index has an entry for every 2^20 documents only: we keep our own.
     private static final SparseRollCycles CYCLE = SparseRollCycles.LARGE_HOURLY_XSPARSE;
     private static final long CYCLE_MILLIS = TimeUnit.HOURS.toMillis(1);
-    private static final String NO_BANNER = "chronicle.announcer.disable";
     private static final int MADV_POPULATE_WRITE = 23;
     private static final int EFAULT = 14;
-    private static final long PAGE = SegmentSpace.PAGE;
     private static final long TABLE_BYTES = 128 << 10;
+    /** The kernel's page size, which is 16 or 64 KiB on some machines. Advice must begin at such a page. */
+    private static final int PAGE;
 
     static {
-        silenceBanner();
+        ChronicleRuntime.start();
+        PAGE = OS.pageSize();
     }
 
-    /** Serves those who run before a queue is opened. Its use leaves the queue's classes uninitialised. */
+    /** Serves those who run before a queue is opened. Loading it leaves the queue's classes uninitialised. */
     static final class Library {
+        /** The classes whose initialisation touches the whole JVM; see {@link ChronicleRuntime}. */
+        static final List<String> SHARED_CLASSES = List.of(
+            "net.openhft.chronicle.core.Jvm",
+            "net.openhft.chronicle.core.OS", // keeps an exception, and with it the classes on the stack
+            "net.openhft.chronicle.core.internal.announcer.InternalAnnouncer",
+            "net.openhft.chronicle.core.io.BackgroundResourceReleaser",
+            "net.openhft.chronicle.threads.DiskSpaceMonitor");
+
         private static final int O_RDWR = 2;
         private static final int POSIX_FADV_DONTNEED = 4;
 
@@ -83,16 +99,40 @@ final class Journal implements AutoCloseable {
             return false;
         }
 
+        /** Returns whether the kernel takes the advice of {@link #mapPages}. */
+        static boolean canMapPages() {
+            return canMapPages(PAGE);
+        }
+
+        /** Tries the advice on two adjacent pages of this size: if the kernel's are larger, it refuses at least one. */
+        static boolean canMapPages(int pageBytes) {
+            final ByteBuffer memory = ByteBuffer.allocateDirect(3 * pageBytes);
+            try {
+                final long first = BitUtil.align(BufferUtil.address(memory), (long) pageBytes);
+                return advise(first, 0, 1, MADV_POPULATE_WRITE) && advise(first + pageBytes, 0, 1, MADV_POPULATE_WRITE);
+            } finally {
+                Reference.reachabilityFence(memory);
+            }
+        }
+
         /** Returns whether the advice was taken. Its numbers are Linux's. */
         private static boolean advise(long mapping, int from, int to, int advice) {
-            final long start = from / PAGE * PAGE;
+            final int start = from / PAGE * PAGE;
             return Platform.CURRENT == Platform.LINUX
                 && PosixAPI.posix().madvise(mapping + start, to - start, advice) == 0;
         }
 
         /** Lets the library unmap the segments that it has left, which it does on a thread of its own otherwise. */
         static void releaseSegments() {
+            ChronicleRuntime.start();
             BackgroundResourceReleaser.releasePendingResources();
+        }
+
+        /** As {@link ChronicleRuntime#stop}. */
+        static void stopThreads() {
+            BackgroundResourceReleaser.stop();
+            DiskSpaceMonitor.INSTANCE.close();
+            PriorityHook.clear();
         }
 
         /** Takes the forced pages of a file out of the page cache. Best effort. */
@@ -159,23 +199,6 @@ final class Journal implements AutoCloseable {
         // Opened on the caller's thread, so that the caller sees what fails; used on the log thread from then on.
         this.appender = queue.createAppender();
         appender.singleThreadedCheckDisabled(true);
-    }
-
-    /**
-     * Keeps the library's banner out of the program's log, unless the program has set the switch itself. The library
-     * reads the switch once, so the property is gone again afterwards.
-     */
-    private static void silenceBanner() {
-        Jvm.init(); // loads the library's own file of properties
-        if (System.getProperties().putIfAbsent(NO_BANNER, "true") == null) {
-            try {
-                Class.forName("net.openhft.chronicle.core.internal.announcer.InternalAnnouncer");
-            } catch (ClassNotFoundException otherVersion) {
-                // the banner is harmless
-            } finally {
-                System.clearProperty(NO_BANNER);
-            }
-        }
     }
 
     /**

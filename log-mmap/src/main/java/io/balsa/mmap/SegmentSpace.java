@@ -21,6 +21,7 @@ final class SegmentSpace {
     static final int BEGIN = 48 << 10;
     /** How long the writer sleeps between looks for the next segment. */
     static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** The unit of the layout and of zeros ahead. The kernel's page may be a multiple of it. */
     static final int PAGE = 4096;
     // For the end mark, and for the further index page that a million records would need.
     private static final int LIBRARY_END = 24 << 10;

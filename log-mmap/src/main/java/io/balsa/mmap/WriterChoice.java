@@ -3,6 +3,7 @@ package io.balsa.mmap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.mmap.MmapConfig.Writer;
 import io.balsa.mmap.disk.Disk;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Says which writer a start took. A store into a mapping cannot report that it found no space, so the mapping is taken
- * only where allocating a segment is known to reserve all the space that its records need.
+ * only where allocating a segment is known to reserve all the space that its records need, and where the kernel
+ * makes pages writable by a call that can fail.
  *
  * @param writer the one in use
  * @param reason why, in words that follow "because"
@@ -25,6 +27,10 @@ public record WriterChoice(Writer writer, String reason) {
     }
 
     static WriterChoice of(Writer wanted, Path directory, Disk disk) throws IOException {
+        return of(wanted, directory, disk, Journal.Library::canMapPages);
+    }
+
+    static WriterChoice of(Writer wanted, Path directory, Disk disk, BooleanSupplier canMapPages) throws IOException {
         if (wanted == Writer.CALLS) {
             return new WriterChoice(Writer.CALLS, "it is configured");
         }
@@ -37,6 +43,10 @@ public record WriterChoice(Writer writer, String reason) {
         }
         if (!FileSpace.canAllocate()) {
             return new WriterChoice(Writer.CALLS, "Chronicle's native library did not load, and segments are sparse");
+        }
+        if (!canMapPages.getAsBoolean()) {
+            return new WriterChoice(Writer.CALLS,
+                "the kernel refuses MADV_POPULATE_WRITE (new in Linux 5.14), which reports a bad page before a store");
         }
         return new WriterChoice(Writer.MAPPED, type + " reserves space for mapped pages");
     }

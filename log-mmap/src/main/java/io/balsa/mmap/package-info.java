@@ -133,8 +133,9 @@
  * <li>A tailer verifies no checksum, and skips a segment whose front was compacted; {@code balsa log dump} handles
  * both.
  * <li>Chronicle logs to SLF4J; its warnings about JNA and affinity are harmless. Balsa turns its banner off in the
- * whole JVM, unless you set {@code -Dchronicle.announcer.disable=false}. Queues of your own keep their settings, so
- * they start the disk monitor unless you set {@code chronicle.disk.monitor.disable}.
+ * whole JVM, unless you set {@code -Dchronicle.announcer.disable=false}, and lets it load a file of system properties
+ * only where {@code -Dsystem.properties} names one. All other settings are yours.
+ * <li>The first log starts Chronicle's two threads, which outlive it; see {@link io.balsa.mmap.ChronicleRuntime}.
  * </ul>
  *
  * <h2>Faults of mapped pages</h2>
@@ -142,10 +143,15 @@
  * After such a fault it cuts the file off behind the durable records and stops.
  *
  * <h2>Where the mapped writer suffers</h2>
- * Where the disk stalls for seconds, a store into a mapped page can wait for it, which stops the whole JVM at its next
- * garbage collection. After a copy by reflink a store can find no space, which can end the JVM with SIGBUS. The log
- * prevents most of this by making its pages writable beforehand. On btrfs, ZFS, bcachefs, F2FS, NILFS2 and APFS, which
- * copy on write, and on overlays, a mapped page may always find no space.
+ * A volume that is frozen, as for a volume snapshot, stops the whole JVM until it thaws, and a disk that stalls can do
+ * the same. A store that waits in a page fault holds up the next garbage collection. The advice that makes pages
+ * writable beforehand waits with the lock of the process's address space, and so holds up every thread that maps
+ * memory. Take {@code calls} there, which stores into the mapping only to begin and end a segment.
+ *
+ * <p>After a copy by reflink a store can find no space, which can end the JVM with SIGBUS. The advice turns most such
+ * faults into errors, so {@link io.balsa.mmap.WriterChoice} probes it, and takes {@code calls} where the kernel refuses
+ * it. On btrfs, ZFS, bcachefs, F2FS, NILFS2 and APFS, which copy on write, and on overlays, a mapped page may always
+ * find no space.
  *
  * <p>Read-ahead fills the page cache with large folios, such as 512 KiB, which each force of the mapped writer writes
  * whole. So mappings are advised for random access. Reading the segment in use to its end still has that effect, until

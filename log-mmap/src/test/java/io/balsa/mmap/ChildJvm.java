@@ -16,7 +16,7 @@ import io.balsa.raft.spi.RaftLog;
 
 /** A second process, running one of the mains below with this test's class path. */
 final class ChildJvm {
-    private static final List<String> FLAGS = List.of("@../engine/node/bin/jvm.args");
+    private static final List<String> FLAGS = List.of("@" + Path.of("../engine/node/bin/jvm.args").toAbsolutePath());
 
     private static final String WRITER = "writer";
 
@@ -33,22 +33,26 @@ final class ChildJvm {
     }
 
     static Process start(boolean withFlags, Class<?> main, Path dir) throws IOException {
-        return start(withFlags ? FLAGS : List.of(), List.of(), main, dir);
+        return builder(withFlags ? FLAGS : List.of(), List.of(), main, dir).start();
     }
 
     /** @param more options besides those that the log needs */
     static Process start(List<String> more, Class<?> main, Path dir) throws IOException {
-        return start(FLAGS, more, main, dir);
+        return builder(more, main, dir).start();
     }
 
-    private static Process start(List<String> flags, List<String> more, Class<?> main, Path dir) throws IOException {
+    static ProcessBuilder builder(List<String> more, Class<?> main, Path dir) {
+        return builder(FLAGS, more, main, dir);
+    }
+
+    private static ProcessBuilder builder(List<String> flags, List<String> more, Class<?> main, Path dir) {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(flags);
         command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
         command.addAll(more);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), dir.toString()));
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
     }
 
     static BufferedReader output(Process process) {

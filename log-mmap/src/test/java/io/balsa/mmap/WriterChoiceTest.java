@@ -2,7 +2,9 @@ package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.util.List;
 
 import io.balsa.mmap.MmapConfig.Writer;
 import io.balsa.mmap.disk.Disk;
+import org.agrona.UnsafeApi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +49,20 @@ class WriterChoiceTest {
             assertEquals(taken == Writer.MAPPED ? 3 : 0, QueueUser.appendedByTheLibrary(dir, Directories.SMALL) - 1,
                 "documents behind the segment's header");
         }
+    }
+
+    @Test
+    void aKernelThatRefusesTheAdviceGetsCalls() throws IOException {
+        final WriterChoice choice = WriterChoice.of(Writer.MAPPED, temp, new PlainDisk(), () -> false);
+        assertEquals(Writer.CALLS, choice.writer());
+        assertTrue(choice.reason().startsWith("the kernel refuses MADV_POPULATE_WRITE"), choice::reason);
+    }
+
+    @Test
+    void theProbeFailsWherePagesAreLargerThanAssumed() {
+        assumeTrue(Journal.Library.canMapPages(64 << 10), "this kernel knows no MADV_POPULATE_WRITE");
+        assertTrue(Journal.Library.canMapPages());
+        assertFalse(Journal.Library.canMapPages(UnsafeApi.pageSize() / 2));
     }
 
     @Test
