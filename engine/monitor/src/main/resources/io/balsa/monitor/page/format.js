@@ -1,6 +1,7 @@
 // Formats figures and builds elements. Text from a node only ever becomes a text node.
 
 export const UNKNOWN = '–';
+const UNBROKEN = '\u00a0';
 const short = new Intl.NumberFormat('en', {maximumSignificantDigits: 3});
 
 function scaled(value, step, units) {
@@ -12,7 +13,7 @@ function scaled(value, step, units) {
 
 export const count = value => value?.toLocaleString('en') ?? UNKNOWN;
 export const compact = value => scaled(value, 1000, ['', 'k', 'M']);
-export const nanos = value => scaled(value, 1000, [' ns', ' µs', ' ms', ' s']);
+export const nanos = value => scaled(value, 1000, ['ns', 'µs', 'ms', 's'].map(unit => UNBROKEN + unit));
 export const bytes = value => scaled(value, 1024, [' B', ' KiB', ' MiB', ' GiB', ' TiB']);
 
 export function age(ms) {

@@ -57,7 +57,7 @@ function showVerdict(tone, verdict, detail) {
 function showSummary(best, rows) {
   const leads = `Node ${best.leader} leads in term ${best.term}`;
   const troubled = rows.filter(row => row.tone && row.tone !== 'good');
-  const describe = some => some.map(row => `Node ${row.member.id}: ${row.text}.`).join(' ');
+  const describe = some => some.map(row => `Node ${row.member.id}${row.lost ? ' is' : ':'} ${row.text}.`).join(' ');
   const voters = rows.filter(row => row.member.votes);
   const majority = Math.floor(voters.length / 2) + 1;
   const leader = rows.find(row => row.member.id === best.leader);
@@ -87,11 +87,12 @@ function showStore({store}) {
   const share = store.bytes / store.limit;
   const tone = store.full ? 'bad' : share > 0.9 ? 'warn' : 'good';
   const states = cluster.states();
+  const clients = states.reduce((sum, state) => sum + (state.store?.clients ?? 0), 0);
+  const noun = (number, one) => number === 1 ? one : `${one}s`;
   const figure = (selector, value, ...rest) => element(selector, {}, element('b', {}, value), ...rest);
   fill($('#store'),
-    figure('div', count(store.keys), store.keys === 1 ? 'key' : 'keys'),
-    figure('div', count(states.reduce((sum, state) => sum + (state.store?.clients ?? 0), 0)),
-      `connections at ${states.length} ${states.length === 1 ? 'node' : 'nodes'}`),
+    figure('div', count(store.keys), noun(store.keys, 'key')),
+    figure('div', count(clients), `${noun(clients, 'connection')} at ${states.length} ${noun(states.length, 'node')}`),
     figure(`div.fill.${tone}`, `${Math.round(100 * share)}%`, `full: ${bytes(store.bytes)} of ${bytes(store.limit)}`,
       bar(tone, share)));
 }
