@@ -105,7 +105,7 @@ final class LinkDirectory implements AutoCloseable {
         final Path lockFile = lockOf(folder);
         if (Files.notExists(lockFile, LinkOption.NOFOLLOW_LINKS)) {
             OwnFolders.delete(folder); // an owner makes that file before the folder and removes it after
-        } else if (OwnFolders.isOwn(lockFile)) { // another account's could be a pipe, whose opening waits
+        } else if (Trees.isOwn(lockFile)) { // another account's could be a pipe, whose opening waits
             try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
                 if (lock.tryLock() != null) {
                     OwnFolders.delete(folder);

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 
 import io.balsa.raft.spi.Trees;
@@ -17,7 +16,6 @@ import io.balsa.raft.spi.Trees;
 /** Makes and deletes this account's folders in a place where all accounts may write, such as {@code /dev/shm}. */
 final class OwnFolders {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
-    private static final Path PROCESS = Path.of("/proc/self");
 
     private OwnFolders() {
     }
@@ -36,7 +34,7 @@ final class OwnFolders {
         try {
             Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         } catch (FileAlreadyExistsException e) {
-            if (!isOwn(folder) || !Files.isDirectory(folder, NOFOLLOW_LINKS)) {
+            if (!Trees.isOwn(folder) || !Files.isDirectory(folder, NOFOLLOW_LINKS)) {
                 throw new FileSystemException(folder.toString(), null, "that name is another account's, or no folder");
             }
             Files.setPosixFilePermissions(folder, OWNER_ONLY);
@@ -45,29 +43,8 @@ final class OwnFolders {
 
     /** Deletes what it can of a folder, file or link of this account, and leaves one of another account alone. */
     static void delete(Path tree) {
-        if (isOwn(tree)) {
+        if (Trees.isOwn(tree)) {
             Trees.deleteQuietly(tree);
-        }
-    }
-
-    /** Returns whether an entry exists and belongs to this account, which may have no name in a container. */
-    static boolean isOwn(Path entry) {
-        try {
-            final UserPrincipal owner = Files.getOwner(entry, NOFOLLOW_LINKS);
-            return (Files.exists(PROCESS) && owner.equals(Files.getOwner(PROCESS)))
-                || owner.equals(ownerOfNewFilesIn(entry.toAbsolutePath().getParent()));
-        } catch (IOException unknown) {
-            return false;
-        }
-    }
-
-    /** Serves systems without {@code /proc}, and file systems that map accounts. It needs room for an empty file. */
-    private static UserPrincipal ownerOfNewFilesIn(Path folder) throws IOException {
-        final Path probe = Files.createTempFile(folder, ".balsa-owner-", "");
-        try {
-            return Files.getOwner(probe, NOFOLLOW_LINKS);
-        } finally {
-            Files.delete(probe);
         }
     }
 }

@@ -3,15 +3,19 @@ package io.balsa.raft.spi;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +30,7 @@ public final class Trees {
     private static final int DEEPEST = 256;
     /** Behind a name it opens only a folder. Opening a pipe that has taken the folder's place would wait for ever. */
     private static final String ITSELF = ".";
+    private static final Path PROCESS = Path.of("/proc/self");
 
     private Trees() {
     }
@@ -45,12 +50,25 @@ public final class Trees {
         try {
             final BasicFileAttributes seen = Files.readAttributes(tree, BasicFileAttributes.class, NOFOLLOW_LINKS);
             if (seen.isDirectory()) {
-                empty(tree, seen);
+                empty(tree, seen, any -> true);
             }
             Files.delete(tree);
         } catch (NoSuchFileException gone) {
             // another process may delete it as well
         }
+    }
+
+    /**
+     * Deletes one entry of a folder as {@link #delete} does, where the folder must be no link either.
+     *
+     * @throws IOException also when the folder is missing, or is a link or a file
+     */
+    public static void deleteIn(Path folder, String name) throws IOException {
+        final BasicFileAttributes seen = Files.readAttributes(folder, BasicFileAttributes.class, NOFOLLOW_LINKS);
+        if (!seen.isDirectory()) {
+            throw new FileSystemException(folder.toString(), null, "it is a link or a file, and no folder");
+        }
+        empty(folder, seen, entry -> entry.getFileName().toString().equals(name));
     }
 
     /** Deletes what it can of a tree, for a clean-up whose failure must not hide the result of the work before it. */
@@ -62,8 +80,30 @@ public final class Trees {
         }
     }
 
-    private static void empty(Path folder, BasicFileAttributes seen) throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.resolve(ITSELF))) {
+    /** Returns whether an entry exists and belongs to this account, which may have no name in a container. */
+    public static boolean isOwn(Path entry) {
+        try {
+            final UserPrincipal owner = Files.getOwner(entry, NOFOLLOW_LINKS);
+            return (Files.exists(PROCESS) && owner.equals(Files.getOwner(PROCESS)))
+                || owner.equals(ownerOfNewFilesIn(entry.toAbsolutePath().getParent()));
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Serves systems without {@code /proc}, and file systems that map accounts. It needs room for an empty file. */
+    private static UserPrincipal ownerOfNewFilesIn(Path folder) throws IOException {
+        final Path probe = Files.createTempFile(folder, ".balsa-owner-", "");
+        try {
+            return Files.getOwner(probe, NOFOLLOW_LINKS);
+        } finally {
+            Files.delete(probe);
+        }
+    }
+
+    private static void empty(Path folder, BasicFileAttributes seen, DirectoryStream.Filter<Path> which)
+        throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.resolve(ITSELF), which)) {
             if (entries instanceof SecureDirectoryStream<Path> open) {
                 empty(open, folder, seen, 0);
             } else {
@@ -83,17 +123,41 @@ public final class Trees {
         }
         deleteEach(open, entry -> {
             final Path name = entry.getFileName();
-            final BasicFileAttributes found =
-                open.getFileAttributeView(name, BasicFileAttributeView.class, NOFOLLOW_LINKS).readAttributes();
-            if (found.isDirectory()) {
-                try (SecureDirectoryStream<Path> inner = open.newDirectoryStream(name.resolve(ITSELF))) {
-                    empty(inner, folder.resolve(name), found, depth + 1);
-                }
-                open.deleteDirectory(name);
-            } else {
-                open.deleteFile(name);
+            try {
+                delete(open, folder.resolve(name), depth);
+            } catch (FileSystemException e) {
+                final boolean isRelative =
+                    name.toString().equals(e.getFile()) || name.resolve(ITSELF).toString().equals(e.getFile());
+                throw isRelative ? withPath(e, folder.resolve(name).toString()) : e;
             }
         });
+    }
+
+    private static void delete(SecureDirectoryStream<Path> open, Path entry, int depth) throws IOException {
+        final Path name = entry.getFileName();
+        final BasicFileAttributes found =
+            open.getFileAttributeView(name, BasicFileAttributeView.class, NOFOLLOW_LINKS).readAttributes();
+        if (found.isDirectory()) {
+            try (SecureDirectoryStream<Path> inner = open.newDirectoryStream(name.resolve(ITSELF))) {
+                empty(inner, entry, found, depth + 1);
+            }
+            open.deleteDirectory(name);
+        } else {
+            open.deleteFile(name);
+        }
+    }
+
+    /** An open folder names only the entry in its failures. Those without a reason say it by their class. */
+    private static FileSystemException withPath(FileSystemException failure, String path) {
+        final FileSystemException named = switch (failure) {
+            case NoSuchFileException e -> new NoSuchFileException(path);
+            case AccessDeniedException e -> new AccessDeniedException(path);
+            case DirectoryNotEmptyException e -> new DirectoryNotEmptyException(path);
+            case NotDirectoryException e -> new NotDirectoryException(path);
+            default -> new FileSystemException(path, null, failure.getReason());
+        };
+        named.initCause(failure);
+        return named;
     }
 
     private static void deleteEach(DirectoryStream<Path> folder, Deletion deletion) throws IOException {

@@ -1,6 +1,7 @@
 package io.balsa.raft.spi;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,10 +10,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -74,6 +77,38 @@ final class TreesTest {
         final IOException refusal = assertThrows(IOException.class, () -> Trees.delete(dir.resolve("tree")));
         assertTrue(refusal.toString().endsWith("it lies more than 256 folders deep"), refusal::toString);
         assertFalse(Files.exists(beside));
+    }
+
+    @Test
+    void oneEntryIsDeletedOnlyInAFolderThatIsNoLink() throws IOException {
+        final Path kept = filled(dir.resolve("folder/kept"));
+        final Path tree = filled(dir.resolve("folder/tree"));
+        final Path link = Files.createSymbolicLink(dir.resolve("link"), dir.resolve("folder"));
+        assertThrows(IOException.class, () -> Trees.deleteIn(link, "tree"));
+        assertWhole(tree);
+        Trees.deleteIn(dir.resolve("folder"), "tree");
+        assertFalse(Files.exists(tree));
+        assertWhole(kept);
+    }
+
+    /** Rights do not stop root, but the attribute "immutable" does. */
+    @Test
+    void aFailureNamesTheWholePath() throws Exception {
+        final Path inner = Files.createDirectories(dir.resolve("tree/inner"));
+        final Path file = Files.createFile(inner.resolve("file"));
+        Files.setPosixFilePermissions(inner, PosixFilePermissions.fromString("r-x------"));
+        try {
+            assumeTrue(!Files.isWritable(inner) || chattr("+i", file));
+            assertEquals(file.toString(),
+                assertThrows(FileSystemException.class, () -> Trees.delete(dir.resolve("tree"))).getFile());
+        } finally {
+            chattr("-i", file);
+            Files.setPosixFilePermissions(inner, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    private static boolean chattr(String change, Path file) throws Exception {
+        return new ProcessBuilder("sh", "-c", "chattr \"$@\"", "sh", change, file.toString()).start().waitFor() == 0;
     }
 
     private void assumeOpenFolders() throws IOException {

@@ -31,7 +31,11 @@ public final class NodeBuffers {
         final String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9_.-]+", "_");
         for (int port = firstPort; port < firstPort + count; port++) {
             try (DirectoryStream<Path> left = Files.newDirectoryStream(base, "balsa-" + user + "-*-*-" + port)) {
-                left.forEach(Trees::deleteQuietly);
+                for (final Path buffers : left) {
+                    if (Trees.isOwn(buffers)) { // any account may take such a name
+                        Trees.deleteQuietly(buffers);
+                    }
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot look for network buffers in " + base, e);
             }
