@@ -5,12 +5,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.disk.Strangers;
@@ -26,6 +24,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
+import io.balsa.raft.spi.Trees;
 
 /**
  * Empties a node's directory that cannot be trusted any more and keeps of it what can: owner, term and vote.
@@ -272,21 +271,14 @@ final class Rebuild {
 
     private void moveAside(Path file) throws IOException {
         final Path damaged = dir.resolve(DAMAGED);
+        if (Files.isSymbolicLink(damaged)) {
+            disk.delete(damaged); // what is replaced below must be this directory's own
+        }
         disk.createDirectories(damaged);
         final Path target = damaged.resolve(file.getFileName());
-        if (Files.exists(target)) {
-            delete(target);
-        }
+        Trees.deleteIn(damaged, file.getFileName().toString());
         disk.rename(file, target);
         disk.forceDirectory(damaged);
-    }
-
-    private void delete(Path tree) throws IOException {
-        try (Stream<Path> files = Files.walk(tree)) {
-            for (final Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                disk.delete(file);
-            }
-        }
     }
 
     private boolean isEmpty(Path directory) throws IOException {

@@ -221,6 +221,19 @@ class RebuildTest {
     }
 
     @Test
+    void whatIsReplacedIsNeverBehindALink() throws IOException {
+        final Path foreign = Files.createFile(Files.createDirectories(temp.resolve("other/log")).resolve("file"));
+        useAndDamage();
+        Files.createSymbolicLink(dir.resolve("damaged"), temp.resolve("other"));
+        MmapStorage.prepareRebuild(dir, CLUSTER, NODE);
+        assertEquals(1, segmentsIn(dir.resolve("damaged")));
+        Files.createSymbolicLink(dir.resolve("damaged/log/link"), foreign.getParent());
+        Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 7, 1, 100));
+        MmapStorage.prepareRebuild(dir, CLUSTER, NODE);
+        assertTrue(Files.exists(foreign));
+    }
+
+    @Test
     void cutShortBeforeTheLogIsMovedItIsNoVotersAnyMore() throws IOException {
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 7, 10, 100));
         Files.write(dir.resolve("damaged"), new byte[0]); // nothing can be moved here
