@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
@@ -54,8 +55,14 @@ public final class JobFolder {
         if (!Files.isDirectory(work.getParent())) {
             return; // nothing was made there, or this account cannot see it
         }
-        Trees.delete(work);
+        final boolean isOwn = Trees.isOwn(work);
+        if (isOwn) {
+            Trees.delete(work);
+        }
         removeSubmitted(JobFiles.submittedDir(spec, jobId));
+        if (!isOwn && Files.exists(work, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileSystemException(work.toString(), null, "it belongs to another account");
+        }
         if (worksInOwnFolder(spec)) {
             try {
                 Files.deleteIfExists(work.getParent());

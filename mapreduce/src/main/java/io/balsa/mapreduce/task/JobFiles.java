@@ -2,6 +2,7 @@ package io.balsa.mapreduce.task;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.raft.spi.Trees;
 
 /**
  * Names of a job's files. What a task writes carries job, task and attempt in its path, so that attempts that nobody
@@ -49,7 +51,11 @@ public final class JobFiles {
         return Path.of(spec.workDir(), "job-" + hex(jobId) + "-submitted");
     }
 
-    /** Makes the work directory, for its owner alone where files have owners: it holds what the inputs do. */
+    /**
+     * Makes the work directory, for its owner alone where files have owners: it holds what the inputs do.
+     *
+     * @throws IOException also when a link or another account has the name, since tasks would write where that leads
+     */
     public static Path makeWorkDir(JobSpec spec, long jobId) throws IOException {
         return makeWorkDir(workDir(spec, jobId));
     }
@@ -63,7 +69,7 @@ public final class JobFiles {
                 return hasOwners ? Files.createDirectory(directory, OWNERS) : Files.createDirectory(directory);
             } catch (NoSuchFileException | FileAlreadyExistsException e) {
                 if (Files.isDirectory(directory)) {
-                    return directory;
+                    return requireOwn(directory);
                 }
                 // The end of another job removes the parent while it is empty, which shows as either exception.
                 if (attempt == MOST_ATTEMPTS) {
@@ -71,6 +77,14 @@ public final class JobFiles {
                 }
             }
         }
+    }
+
+    private static Path requireOwn(Path directory) throws IOException {
+        if (Files.isSymbolicLink(directory) || !Trees.isOwn(directory)) {
+            throw new FileSystemException(directory.toString(), null, "it is a link or another account's folder; run "
+                + "workers and coordinators under one account, or choose another work directory");
+        }
+        return directory;
     }
 
     /** The name of a run in the job's work directory. */

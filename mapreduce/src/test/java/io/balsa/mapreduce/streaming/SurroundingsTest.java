@@ -123,9 +123,13 @@ final class SurroundingsTest {
         final String said = output(job("cd \"$TMPDIR\" && ls -A && touch x && pwd", "a"));
         assertTrue(said.startsWith("/"), said);
         final Path temporary = Path.of(said.strip());
-        while (Files.exists(temporary)) {
-            Thread.sleep(10);
+        // On a busy machine the warden's script, which removes the folder, outlasts the task.
+        for (final ProcessHandle child : ProcessHandle.current().children().toList()) {
+            if (child.info().commandLine().filter(line -> line.contains("mr-warden")).isPresent()) {
+                child.onExit().get();
+            }
         }
+        assertTrue(Files.notExists(temporary), said);
     }
 
     @Test

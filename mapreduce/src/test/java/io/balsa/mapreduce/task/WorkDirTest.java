@@ -2,6 +2,8 @@ package io.balsa.mapreduce.task;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -51,6 +53,22 @@ final class WorkDirTest {
         final Path run = Files.createFile(JobFiles.makeWorkDir(dir.resolve("job")).resolve("run"));
         assertEquals(run.getParent(), JobFiles.makeWorkDir(dir.resolve("job")));
         assertEquals(0, Files.size(run));
+    }
+
+    @Test
+    void aLinkToAFolderIsRefused() throws IOException {
+        assertRefused(Files.createSymbolicLink(dir.resolve("job"), Files.createDirectory(dir.resolve("other"))));
+    }
+
+    @Test
+    void aFolderOfAnotherAccountIsRefused() throws IOException {
+        assumeTrue("root".equals(System.getProperty("user.name")));
+        assertRefused(Files.setAttribute(Files.createDirectory(dir.resolve("job")), "unix:uid", 54_321));
+    }
+
+    private static void assertRefused(Path work) {
+        final String message = assertThrows(IOException.class, () -> JobFiles.makeWorkDir(work)).getMessage();
+        assertTrue(message.startsWith(work + ": it is a link or another account's folder;"), message);
     }
 
     @Test
