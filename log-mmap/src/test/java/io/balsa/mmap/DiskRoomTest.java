@@ -4,17 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+
 import io.balsa.mmap.disk.Disk;
 import io.balsa.mmap.snapshot.SnapshotFiles;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.RaftLog.Room;
 import io.balsa.raft.spi.StorageException;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What does not fit is not begun: the last space of a disk is for whoever can make room with it. */
 @Timeout(60)
@@ -41,9 +44,10 @@ class DiskRoomTest {
         }
     };
 
-    @Test
-    void aSegmentThatDoesNotFitTakesNothingAndIsMadeWhenThereIsRoom() {
-        final Path dir = Directories.formatted(temp.resolve("node"));
+    @ParameterizedTest
+    @EnumSource(names = {"MAPPED", "MAPPED_BATCHES"})
+    void aSegmentThatDoesNotFitTakesNothingAndIsMadeWhenThereIsRoom(Form form) {
+        final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
@@ -66,11 +70,15 @@ class DiskRoomTest {
         Room room = log.roomFor(SMALL_ENTRY);
         while (room != Room.DISK_FULL) {
             if (room == Room.YES) {
-                Directories.append(log, 1, SMALL_ENTRY);
+                log.beginBatch();
+                for (int i = 0; i < 10 && log.roomFor(SMALL_ENTRY) == Room.YES; i++) {
+                    Directories.append(log, 1, SMALL_ENTRY);
+                }
+                log.endBatch();
             } else {
                 Directories.pause();
             }
-            log.pollPersisted((index, term) -> { });
+            log.pollPersisted((index, term) -> {});
             room = log.roomFor(SMALL_ENTRY);
         }
     }

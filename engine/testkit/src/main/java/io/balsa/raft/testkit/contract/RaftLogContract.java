@@ -88,6 +88,46 @@ public abstract class RaftLogContract {
     }
 
     @Test
+    void aBatchIsReadableWhileItIsOpenAndSurvivesACrash() throws Exception {
+        log.beginBatch();
+        append(1, "a");
+        append(1, "b");
+        assertEquals(List.of("1/1 a", "2/1 b"), entries());
+        appendNoOp(2);
+        append(2, "c");
+        log.endBatch();
+        awaitPersisted(4, 2);
+        crashAndReopen();
+        assertEquals(List.of("1/1 a", "2/1 b", "3/2 " + NO_OP, "4/2 c"), entries());
+    }
+
+    @Test
+    void aTruncationMayNameAnyEntryOfABatch() throws Exception {
+        appendBatch(1, "a", "b", "c");
+        awaitPersisted(3, 1);
+        log.beginBatch();
+        log.truncateFrom(2);
+        append(2, "d");
+        append(2, "e");
+        log.truncateFrom(3);
+        append(3, "f");
+        log.endBatch();
+        final List<String> expected = List.of("1/1 a", "2/2 d", "3/3 f");
+        assertEquals(expected, entries());
+        awaitPersisted(3, 3);
+        crashAndReopen();
+        assertEquals(expected, entries());
+    }
+
+    final void appendBatch(long term, String... commands) {
+        log.beginBatch();
+        for (final String command : commands) {
+            append(term, command);
+        }
+        log.endBatch();
+    }
+
+    @Test
     void theCommandIsCopiedBeforeAppendReturns() {
         final UnsafeBuffer command = new UnsafeBuffer("..same..".getBytes(UTF_8));
         log.append(1, RaftLog.COMMAND, command, 2, 4);

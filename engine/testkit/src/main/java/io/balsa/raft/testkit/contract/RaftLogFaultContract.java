@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.RaftLog;
@@ -59,6 +60,49 @@ public abstract class RaftLogFaultContract extends RaftLogContract {
         mendForces();
         crashAndReopen();
         assertTrue(entries().contains("1/1 kept"), "what was durable is there: " + entries());
+    }
+
+    @Test
+    void noEntryOfABatchCountsAfterItsForceHasFailed() throws Exception {
+        appendBatch(1, "kept", "kept too");
+        awaitPersisted(2, 1);
+        failForces();
+        try {
+            appendBatch(1, "not durable", "nor this");
+        } catch (StorageException e) {
+            assertFalse(e.getMessage().isEmpty());
+        }
+        awaitFailure();
+        mendForces();
+        crashAndReopen();
+        assertEquals(List.of("1/1 kept", "2/1 kept too"), entries().subList(0, 2));
+    }
+
+    @Test
+    void batchesThatWereTakenBecomeDurableOnAFullDisk() throws Exception {
+        append(1, "first");
+        awaitPersisted(1, 1);
+        setDiskFull(true);
+        final String command = "x".repeat(100);
+        final long deadline = System.nanoTime() + DEADLINE_NANOS;
+        RaftLog.Room room = RaftLog.Room.YES;
+        while (room != RaftLog.Room.DISK_FULL) {
+            assertFalse(System.nanoTime() > deadline, "the log says " + room + " on a full disk");
+            log().beginBatch();
+            for (int i = 0; i < 50; i++) {
+                room = log().roomFor(command.length());
+                if (room == RaftLog.Room.YES) {
+                    append(1, command);
+                }
+            }
+            log().endBatch();
+            work();
+        }
+        final long last = log().lastIndex();
+        awaitPersisted(last, 1);
+        setDiskFull(false);
+        crashAndReopen();
+        assertEquals(last, entries().size());
     }
 
     private void appendIfItTakesOne() {
