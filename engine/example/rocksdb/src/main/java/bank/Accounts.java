@@ -100,6 +100,7 @@ public final class Accounts implements TypedOnDisk<Accounts.Deposit, Long>, Auto
         call(() -> {
             changes.put(HASH, ByteBuffer.allocate(Long.BYTES).putLong(hash).array());
             changes.put(MARK, mark);
+            db.syncWal(); // a power failure could keep this write and lose an earlier one, in an older WAL
             db.write(writes, changes);
             changes.clear();
         });

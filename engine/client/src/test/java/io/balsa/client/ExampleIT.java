@@ -55,7 +55,7 @@ class ExampleIT {
     @Tag("rocksdb")
     void aBankOnRocksDbBuildsAndRuns() throws IOException, InterruptedException {
         final String said = build("engine/example/rocksdb", LIBRARIES, "test");
-        assertTrue(said.contains("Tests run: 12, Failures: 0, Errors: 0, Skipped: 0"), said);
+        assertTrue(said.contains("Tests run: 13, Failures: 0, Errors: 0"), said); // one of them needs root
     }
 
     /** Prints the figures of docs/state-on-disk.md. */

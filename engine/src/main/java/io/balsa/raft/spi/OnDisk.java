@@ -35,7 +35,8 @@ public interface OnDisk {
 
     /**
      * Commits all changes since the last checkpoint together with this mark, atomically. Commands wait for this call,
-     * so it should leave waiting for the disk to the force.
+     * so it should leave waiting for the disk to the force. Earlier checkpoints and the parts of a restore may still be
+     * unforced: where the database could keep this mark and lose those in a power failure, force them first.
      *
      * @param mark replaces the former one; the machine may keep the array
      */
