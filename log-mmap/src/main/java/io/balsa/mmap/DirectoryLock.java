@@ -1,7 +1,5 @@
 package io.balsa.mmap;
 
-import io.balsa.mmap.disk.Disk;
-import io.balsa.raft.spi.RaftException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -9,6 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+
+import io.balsa.mmap.disk.Disk;
+import io.balsa.raft.spi.RaftException;
 
 /** Holds a node's directory for one {@link MmapStorage} among all processes. The operating system lets go of it. */
 final class DirectoryLock implements AutoCloseable {
@@ -24,6 +25,10 @@ final class DirectoryLock implements AutoCloseable {
         this.channel = channel;
     }
 
+    static Path path(Path dir) {
+        return dir.resolve("lock");
+    }
+
     static DirectoryLock acquire(Path dir, Disk disk) throws IOException {
         final Path directory = dir.toRealPath();
         if (!HELD.add(directory)) {
@@ -31,7 +36,7 @@ final class DirectoryLock implements AutoCloseable {
         }
         FileChannel channel = null;
         try {
-            channel = disk.open(dir.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            channel = disk.open(path(dir), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             final FileLock lock = channel.tryLock();
             if (lock == null) {
                 throw new RaftException("directory " + dir + " is in use by another process; "

@@ -573,6 +573,7 @@ final class MmapRaftLog implements RaftLog {
             return;
         }
         closed = true;
+        areFilesInPlace(); // a loss in the last second makes this no clean stop
         endBatch();
         progress.close();
         LockSupport.unpark(writerThread);
@@ -582,6 +583,11 @@ final class MmapRaftLog implements RaftLog {
         if (!progress.failureTold()) {
             progress.checkHealthy();
         }
+    }
+
+    /** See {@link FileWatch#look}. */
+    boolean areFilesInPlace() {
+        return preparer.areFilesInPlace();
     }
 
     /** Whether everything appended was forced and the stop marked; to be asked after {@link #close()}. */

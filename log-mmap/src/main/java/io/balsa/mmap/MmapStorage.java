@@ -277,7 +277,8 @@ public final class MmapStorage implements Storage {
             final Path logDirectory = SegmentFiles.logDirectory(dir);
             disk.createDirectories(logDirectory);
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
-            final MmapRaftLog log = openLog(dir, group, config.withWriter(choice.writer()), logThread, votes, spare);
+            final MmapRaftLog log =
+                openLog(dir, group, config.withWriter(choice.writer()), logThread, votes, snapshots, spare);
             return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, config);
         } catch (IOException e) {
             release(snapshots, votes, lock);
@@ -296,7 +297,7 @@ public final class MmapStorage implements Storage {
     }
 
     private static MmapRaftLog openLog(Path dir, String group, MmapConfig config, ThreadOptions logThread,
-                                       VoteFile votes, SpareSpace disk)
+                                       VoteFile votes, SnapshotFiles snapshots, SpareSpace disk)
         throws IOException {
         final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
         final Recovered recovered = findings.recovered();
@@ -315,8 +316,9 @@ public final class MmapStorage implements Storage {
             final Path runDirectory = SegmentFiles.runDirectory(dir, votes.bootCounter());
             disk.createDirectory(runDirectory);
             disk.forceDirectory(SegmentFiles.logDirectory(dir));
+            final FileWatch watch = new FileWatch(dir, recovered.segments(), snapshots, progress, System.nanoTime());
             return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
-                progress, length, new LogLevel(votes), logThread, disk);
+                progress, length, new LogLevel(votes), watch, logThread, disk);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
             throw e;
@@ -335,7 +337,7 @@ public final class MmapStorage implements Storage {
 
     private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
                                      Recovered recovered, Progress progress, LogLength length, LogLevel level,
-                                     ThreadOptions logThread, SpareSpace disk)
+                                     FileWatch watch, ThreadOptions logThread, SpareSpace disk)
         throws IOException {
         final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"));
         final int firstSegment = recovered.lastSegment() + 1;
@@ -345,7 +347,7 @@ public final class MmapStorage implements Storage {
             disk.writesInPlace(runDirectory), System::nanoTime);
         final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
         final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
-            zeros, length, directories, reuse, name + "-log-preparer");
+            zeros, length, directories, reuse, watch, name + "-log-preparer");
         preparer.start(firstSegment);
         LogWriter writer = null;
         Journal journal = null;
@@ -512,7 +514,7 @@ public final class MmapStorage implements Storage {
 
     @Override
     public void keepCommitted(Committed entry) {
-        if (!closed) {
+        if (!closed && log.areFilesInPlace()) {
             Threads.uninterrupted(() -> committed.keep(entry));
         }
     }

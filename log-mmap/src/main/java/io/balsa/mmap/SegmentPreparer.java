@@ -21,7 +21,7 @@ import io.balsa.raft.spi.Threads;
  *
  * <p>It also gives back what is not needed: segments before the log's front, the front of the oldest one, and the
  * unused end of those that are full. Segments that {@link SegmentReuse} keeps stand ready in place of new ones.
- * And it is the thread of {@link ZeroedAhead}, and makes {@link LogLength} durable.
+ * And it is the thread of {@link ZeroedAhead} and {@link FileWatch}, and makes {@link LogLength} durable.
  */
 final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
@@ -41,6 +41,7 @@ final class SegmentPreparer implements Runnable {
     private final LogLength length;
     private final DirectoryForces directories;
     private final SegmentReuse reuse;
+    private final FileWatch watch;
     private final Thread thread;
     private volatile Thread waiter;
     private volatile int wanted;
@@ -54,7 +55,8 @@ final class SegmentPreparer implements Runnable {
     private volatile boolean stopped;
 
     SegmentPreparer(Path runDirectory, int segmentBytes, Recovered recovered, SpareSpace disk, ZeroedAhead zeros,
-                    LogLength length, DirectoryForces directories, SegmentReuse reuse, String threadName) {
+                    LogLength length, DirectoryForces directories, SegmentReuse reuse, FileWatch watch,
+                    String threadName) {
         this.runDirectory = runDirectory;
         this.segmentBytes = segmentBytes;
         this.segments = recovered.segments();
@@ -63,6 +65,7 @@ final class SegmentPreparer implements Runnable {
         this.length = length;
         this.directories = directories;
         this.reuse = reuse;
+        this.watch = watch;
         this.thread = new Thread(this, threadName);
         thread.setDaemon(true);
         zeros.preparer(thread);
@@ -126,6 +129,10 @@ final class SegmentPreparer implements Runnable {
     public void run() {
         long retryNanos = FIRST_RETRY_NANOS;
         while (!stopped && !directories.failed()) {
+            final long untilLook = watch.lookWhenDue(System.nanoTime());
+            if (watch.isLost()) {
+                return;
+            }
             final int segment = wanted;
             final boolean failed = prepared < segment && !givesFrontBackFirst() && !tryPrepare(segment);
             final boolean spent = !disk.renew();
@@ -141,9 +148,9 @@ final class SegmentPreparer implements Runnable {
                 retryNanos = FIRST_RETRY_NANOS;
                 final long untilDue = keepsSpace() ? Math.min(untilForce, LOOK_NANOS) : untilForce;
                 if (prepared >= wanted && untilDue == LogLength.NOTHING_DUE) {
-                    LockSupport.park(this);
+                    LockSupport.parkNanos(watch, untilLook);
                 } else if (prepared >= wanted) {
-                    LockSupport.parkNanos(length, untilDue);
+                    LockSupport.parkNanos(length, Math.min(untilDue, untilLook));
                 }
             }
         }
@@ -200,13 +207,14 @@ final class SegmentPreparer implements Runnable {
 
     /** Says what can wait, where it happened, and why; what cannot wait has poisoned the log and is said there. */
     private void warn(String what, Throwable why) {
-        if (!directories.failed()) {
+        if (!directories.failed() && watch.look()) {
             LOGGER.log(System.Logger.Level.WARNING, what + ": " + runDirectory + ": " + Causes.of(why));
         }
     }
 
     /** What lies before this place may go. */
     void giveBackBefore(long place) {
+        watch.neededFrom(IndexMap.segment(place));
         needed = place;
         LockSupport.unpark(thread);
     }
@@ -371,6 +379,11 @@ final class SegmentPreparer implements Runnable {
         return Math.min(stepNanos, LONGEST_REST_NANOS);
     }
 
+    /** See {@link FileWatch#look}. */
+    boolean areFilesInPlace() {
+        return watch.look();
+    }
+
     /** Ends the thread and gives the unused segments free. */
     void stop() {
         stopped = true;
@@ -379,6 +392,9 @@ final class SegmentPreparer implements Runnable {
         try {
             zeros.close();
             length.close();
+            if (watch.isLost()) {
+                return;
+            }
             for (int unused = Math.min(wanted, prepared); unused <= prepared; unused++) {
                 disk.delete(SegmentFiles.preparedFile(runDirectory, unused));
             }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 
 /**
  * The segments that a log consists of, oldest first. The log thread adds to it, the loop thread looks things up, the
@@ -64,6 +65,17 @@ final class SegmentTable {
     /** Where the records of a segment end that is written to no more. */
     int end(int segment) {
         return segments.get(segment).end;
+    }
+
+    /** Returns where the records of a segment end, or the most that there can be while that is unknown. */
+    int endOrMost(int segment) {
+        final Segment found = segments.get(segment);
+        return found == null || found.end == OPEN ? Integer.MAX_VALUE : found.end;
+    }
+
+    /** Visits number and file of this segment and all later ones. */
+    void forEachFrom(int segment, BiConsumer<Integer, Path> visitor) {
+        segments.tailMap(segment).forEach((number, found) -> visitor.accept(number, found.file));
     }
 
     /** Returns what the segments before this one take on the disk, when their unused ends are cut off. */

@@ -72,7 +72,7 @@
  *
  * <p>Three threads share the work of the log. The loop thread builds records in memory and reads. The log thread
  * checksums, copies, forces, and says what is durable. The preparer allocates the next segment, so that a full disk is
- * noticed before an entry is taken, and frees obsolete segments. They meet in
+ * noticed before an entry is taken, frees obsolete segments, and runs {@link io.balsa.mmap.FileWatch}. They meet in
  * {@link io.balsa.mmap.Progress}. For a short batch the loop may borrow the work of the sleeping log thread, with all
  * its state.
  *

@@ -104,7 +104,7 @@ class LogFaultTest {
         private static boolean isIdlePreparer(Thread thread) {
             final Object blocker = LockSupport.getBlocker(thread);
             return blocker instanceof LogLength // until it is to be forced
-                || blocker instanceof SegmentPreparer && thread.getState() == Thread.State.WAITING;
+                || blocker instanceof FileWatch;
         }
     }
 

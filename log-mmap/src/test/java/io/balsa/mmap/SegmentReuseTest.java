@@ -122,7 +122,7 @@ class SegmentReuseTest {
         final SegmentPreparer preparer = Directories.partOf(log, SegmentPreparer.class);
         final Thread thread = Directories.partOf(preparer, Thread.class);
         Directories.await("an idle preparer", () -> LockSupport.getBlocker(thread) instanceof LogLength
-            || (LockSupport.getBlocker(thread) == preparer && thread.getState() == Thread.State.WAITING));
+            || LockSupport.getBlocker(thread) instanceof FileWatch);
     }
 
     /** Leaves the log at the beginning of a segment whose file is full of the first segment's records. */

@@ -70,7 +70,7 @@ final class BackupsTest {
         }
     }
 
-    private static StateMachine<Long> counter() {
+    static StateMachine<Long> counter() {
         return ExactlyOnce.of(new Counter(), Codec.LONG);
     }
 

@@ -212,6 +212,7 @@ public final class DutyCycle {
             if (full) {
                 parts.snapshots.writeNow(); // only a snapshot lets the log go
             }
+            parts.snapshots.replaceMissing();
             parts.receiver.dropWhatIsOvertaken();
             if (parts.checkpoints != null) {
                 parts.checkpoints.look(nowNs);

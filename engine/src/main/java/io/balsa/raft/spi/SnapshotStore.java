@@ -33,6 +33,11 @@ public interface SnapshotStore {
     /** The newest snapshot, empty when there is none. Any thread; does not wait. */
     Optional<Snapshot> newest();
 
+    /** Returns whether the newest snapshot was removed from outside, so that the node saves another. Does not wait. */
+    default boolean isNewestMissing() {
+        return false;
+    }
+
     /**
      * Writes a snapshot and forces it in steps, at a pace that leaves the disk to the log. When this returns it is
      * durable, whole, the newest one, and older ones than the last two are gone. Where a newer one was received

@@ -3,6 +3,8 @@ package io.balsa.mmap.snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -46,6 +48,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         private final Snapshot snapshot;
         private final Path file;
         private FileChannel channel;
+        private volatile boolean isMissing;
 
         private Kept(Snapshot snapshot, Path file) {
             this.snapshot = snapshot;
@@ -68,6 +71,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private volatile Optional<Snapshot> newest = Optional.empty();
     private volatile boolean closed;
     private volatile long reserveBytes;
+    /** Of the thread that calls {@link #look()}. */
+    private boolean wasInPlace = true;
 
     private SnapshotFiles(Path directory, long clusterId, Pace pace, Disk disk) {
         this.directory = directory;
@@ -138,6 +143,41 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     @Override
     public Optional<Snapshot> newest() {
         return newest;
+    }
+
+    @Override
+    public boolean isNewestMissing() {
+        final List<Kept> all = kept;
+        return !all.isEmpty() && all.getLast().isMissing;
+    }
+
+    /**
+     * Notices that the newest snapshot or the folder was removed, and makes the folder again. It acts on the second
+     * look in a row that finds the loss, since the node's whole directory may be on its way out. For one thread.
+     */
+    public void look() {
+        final List<Kept> all = kept;
+        final boolean lacksFolder = Files.notExists(directory, LinkOption.NOFOLLOW_LINKS);
+        final boolean lacksFile = !all.isEmpty() && !all.getLast().isMissing && Files.notExists(all.getLast().file)
+            && kept.contains(all.getLast());
+        if (!wasInPlace && lacksFolder) {
+            makeFolderAgain();
+        }
+        if (!wasInPlace && lacksFile) {
+            LOGGER.log(System.Logger.Level.WARNING, all.getLast().file + " was removed, moved or hidden by a mount: "
+                + "this node writes another snapshot if a restart needs one; keep it running until then");
+            all.getLast().isMissing = true;
+        }
+        wasInPlace = !lacksFolder && !lacksFile;
+    }
+
+    private void makeFolderAgain() {
+        try {
+            disk.createDirectory(directory);
+            disk.forceDirectory(directory.toAbsolutePath().getParent());
+        } catch (IOException e) {
+            // the next snapshot fails, and says so
+        }
     }
 
     @Override

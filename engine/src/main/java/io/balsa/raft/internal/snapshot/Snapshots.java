@@ -272,6 +272,17 @@ public final class Snapshots {
         }
     }
 
+    /**
+     * Has a snapshot that was removed written again, since the log before it is gone. After a failure the next attempt
+     * keeps its usual time. Called once in a heartbeat interval.
+     */
+    public void replaceMissing() {
+        if (onDemand == null && !writing && store.isNewestMissing()) {
+            renewing = true;
+            freezeIsWanted |= failure.isEmpty();
+        }
+    }
+
     /** The state after entry {@code index} is frozen: has it written. */
     public void frozen(long index, long term, long stateHash, Optional<StateMachine.View> view) {
         // A second attempt is at an entry of its own, and waiting may be what used up the heap.
