@@ -23,7 +23,7 @@ import io.balsa.mmap.snapshot.SnapshotFiles;
  *
  * <p>It watches the directory, the lock, the vote file and the segments that are needed. It reads only their
  * attributes, which takes no descriptor and works on a frozen volume. An error that leaves the answer open counts for
- * nothing. Any thread but the log thread.
+ * nothing. Any thread; the log thread calls it only once it has met a loss.
  */
 final class FileWatch {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);

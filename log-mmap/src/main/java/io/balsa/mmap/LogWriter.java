@@ -2,6 +2,7 @@ package io.balsa.mmap;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
@@ -343,6 +344,10 @@ final class LogWriter implements Runnable {
             if (progress.closing() && preparer.isRefused()) {
                 throw new IOException("no space for the next segment");
             }
+        }
+        // Once a segment: the library would make the missing folders again, before the preparer's next look.
+        if (Files.notExists(runDirectory) && !preparer.areFilesInPlace()) {
+            throw new IOException("the log's files are gone");
         }
         active.prepareEnd();
         segments.complete(journal.segment(), SegmentSpace.fileEnd(batch.position()));

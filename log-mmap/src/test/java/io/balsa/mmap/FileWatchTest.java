@@ -83,6 +83,20 @@ class FileWatchTest {
     }
 
     @Test
+    void aSegmentThatBeginsAfterALossMakesNoFolder() throws IOException {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {
+            Directories.awaitNextSegment(dir);
+            awaitIdlePreparer(storage.log());
+            Files.move(dir, temp.resolve("away"));
+            final String message = assertThrows(StorageException.class,
+                () -> Directories.appendDurably(storage.log(), 1, 15, LENGTH)).getMessage();
+            assertTrue(message.startsWith(dir.toString()) && message.contains(" was removed"), message);
+        }
+        assertFalse(Files.exists(dir));
+    }
+
+    @Test
     void anErrorThatLeavesTheAnswerOpenIsNoLoss() throws IOException {
         Directories.formatted(temp.resolve("real/node"));
         final Path link = Files.createSymbolicLink(temp.resolve("link"), temp.resolve("real"));
