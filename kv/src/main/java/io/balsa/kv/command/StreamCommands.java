@@ -142,15 +142,20 @@ final class StreamCommands {
     private static KvReply read(Keyspace keys, List<byte[]> arguments) {
         final StreamRead read = StreamRead.of(arguments);
         final Listing listing = new Listing();
+        final FittingEntries fitting = new FittingEntries(keys);
         final List<KvReply> found = new ArrayList<>();
         for (int i = 0; i < read.keys().size(); i++) {
             final StreamValue stream = TypedKeys.stream(keys, read.keys().get(i));
             final Span span = unread(stream, read.ids().get(i)).limited(0, read.count(), false);
-            if (span.length() > 0) {
+            if (span.length() > 0 && keys.work().mayShorten()) {
+                fitting.add(read.keys().get(i), span.cut(stream.entries()),
+                    StreamIds.is(read.ids().get(i), StreamRead.LAST));
+            } else if (span.length() > 0) {
                 found.add(Replies.bulk(read.keys().get(i)));
                 found.add(listing.of(keys, span.cut(stream.entries())));
             }
         }
+        found.addAll(fitting.take());
         return found.isEmpty() ? KvReply.Many.ABSENT : new KvReply.Many(KvReply.Shape.KEYED, found);
     }
 
@@ -166,19 +171,26 @@ final class StreamCommands {
             : Span.between(stream.countUpTo(StreamIds.exact(id)), stream.size());
     }
 
+    static KvReply replyOf(byte[] encoded) {
+        final StreamEntry entry = StreamEntry.of(encoded);
+        return KvReply.Many.array(Replies.bulk(entry.id().text()), new KvReply.Values(entry.words()));
+    }
+
+    static CommandException tooLong() {
+        return new CommandException(
+            "the reply would pass " + Limits.REPLY_BYTES + " bytes; ask for fewer entries with COUNT");
+    }
+
     /** Builds the entries of one reply. Their words are copies, so it stops as soon as they pass the limit. */
     private static final class Listing {
         private long bytes;
 
         KvReply of(Keyspace keys, Iterable<byte[]> entries) {
             return Replies.array(keys, entries, encoded -> {
-                final StreamEntry entry = StreamEntry.of(encoded);
-                final KvReply reply =
-                    KvReply.Many.array(Replies.bulk(entry.id().text()), new KvReply.Values(entry.words()));
+                final KvReply reply = replyOf(encoded);
                 bytes += reply.keptBytes();
                 if (bytes > Limits.REPLY_BYTES) {
-                    throw new CommandException("the reply would pass " + Limits.REPLY_BYTES
-                        + " bytes; ask for fewer entries with COUNT");
+                    throw tooLong();
                 }
                 return reply;
             });

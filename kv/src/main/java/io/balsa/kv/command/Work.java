@@ -42,6 +42,7 @@ public final class Work {
     private long kept;
     private long held;
     private long granted = PIECE_BYTES;
+    private boolean mayShorten;
 
     private Work(long mostSteps, long mostBytes, long longestReply, LongPredicate memory) {
         this.mostSteps = mostSteps;
@@ -73,6 +74,20 @@ public final class Work {
     /** Returns the work of a logged command that runs aside first, and asks for memory as a read does. */
     public static Work ofTryOut(long mostBytes, LongPredicate memory) {
         return new Work(STEPS, mostBytes, Limits.REPLY_BYTES, memory);
+    }
+
+    /** Lets XREAD answer with what fits. An entry of the log never may: its reply is part of the state. */
+    public void allowShortReply() {
+        mayShorten = true;
+    }
+
+    boolean mayShorten() {
+        return mayShorten;
+    }
+
+    /** Returns the bytes of the longest reply that the command can still build. */
+    long replyRoom() {
+        return Math.min(Limits.REPLY_BYTES, mostBytes - kept - held);
     }
 
     /** Counts steps; one is a look at one short element. */

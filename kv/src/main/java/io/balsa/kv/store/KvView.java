@@ -13,6 +13,7 @@ import io.balsa.kv.command.Work;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.StringValue;
+import io.balsa.kv.wire.OpCode;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
@@ -95,6 +96,9 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
             throw new IllegalArgumentException(command.name() + " does not only read");
         }
         final Draft draft = Draft.aside(this, ThreadLocalRandom.current().nextLong());
+        if (command.op() == OpCode.CALL) {
+            work.allowShortReply();
+        }
         draft.countIn(work);
         return new Execution(draft).run(command);
     }

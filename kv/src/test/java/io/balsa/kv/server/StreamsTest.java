@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,8 +141,33 @@ final class StreamsTest extends AtLevel2 {
     @Test
     void aReadStopsAtTheLimitOfAReply() throws IOException {
         leader.ask("XADD", "s", "1-1", "a", "x".repeat(1_000_000));
-        final String reply = say(leader, "XREAD STREAMS" + " s".repeat(5_000) + " 0".repeat(5_000));
+        final String reply = say(leader, "XREAD STREAMS" + " s".repeat(5_000) + " +".repeat(5_000));
         assertTrue(reply.matches("-ERR (the reply would|this needs more).*"), reply);
+    }
+
+    @Test
+    void aReaderThatIsFarBehindCatchesUp() throws IOException {
+        for (int i = 1; i <= 18; i++) {
+            leader.ask("XADD", "s", i + "-1", "a", "x".repeat(1_000_000));
+        }
+        say(leader, "XADD t 99-1 a b");
+        final List<String> ids = new ArrayList<>(idsIn(say(follower, "XREAD BLOCK 0 STREAMS s t 0 0")));
+        assertEquals("99-1", ids.removeLast());
+        assertTrue(ids.size() < 18, ids::toString);
+        while (ids.size() < 18) {
+            ids.addAll(idsIn(say(leader, "XREAD STREAMS s " + ids.getLast())));
+        }
+        assertEquals(IntStream.rangeClosed(1, 18).mapToObj(i -> i + "-1").toList(), ids);
+
+        final String logged = say(leader, "MULTI; SET k v; XREAD STREAMS s 0; EXEC");
+        assertTrue(logged.matches(".*ERR (the reply would|this needs more).*"), "an entry keeps its meaning");
+    }
+
+    private static List<String> idsIn(String reply) {
+        final List<String> ids =
+            Pattern.compile("\\[(\\d+-1),").matcher(reply).results().map(id -> id.group(1)).toList();
+        assertFalse(ids.isEmpty(), reply);
+        return ids;
     }
 
     @Test
