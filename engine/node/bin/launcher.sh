@@ -212,11 +212,18 @@ esac
 case $root in
   *:*) fail "Java takes the colon in $root for the end of a path: move that folder to a path without one" ;;
 esac
-find_built
-kit=JDK
 case $product in
   lib/*)
     kit=JRE
+    # The jars of another version may lie here too, and all archives give their files the same time.
+    { read -r own <"$root/lib/version"; } 2>/dev/null ||
+      fail "$root/lib/version is missing or incomplete: unpack the distribution again"
+    product=${product%%\**}$own${product#*\*}
+    find_built
     [ -n "$built" ] || fail "$root/$product is missing or incomplete: unpack the distribution again"
+    ;;
+  *)
+    kit=JDK
+    find_built
     ;;
 esac

@@ -7,6 +7,7 @@
     <file><source>${project.basedir}/../../mapreduce/bin/mr</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
     <file><source>${project.basedir}/../../engine/node/bin/jvm.args</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode></file>
     <file><source>${project.basedir}/../../engine/node/bin/launcher.sh</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>${project.basedir}/src/assembly/version</source><outputDirectory>lib</outputDirectory><filtered>true</filtered><fileMode>0644</fileMode></file>
     <file><source>${project.basedir}/../../mapreduce/licenses/libraries.txt</source><outputDirectory>licenses</outputDirectory><fileMode>0644</fileMode></file>
     <file><source>${project.basedir}/../target/kv-${project.version}-all.jar</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
     <file><source>${project.basedir}/../../mapreduce/target/mapreduce-${project.version}-all.jar</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>

@@ -74,6 +74,18 @@ final class DistributionIT {
             .endsWith("unpack the distribution again"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"balsa, kv", "mr, mapreduce"})
+    void theJarOfAnotherVersionIsPassedOver(String program, String module) throws Exception {
+        installed.run(0, "cp", "-r", "/opt/balsa", program);
+        final String started = installed.run(0, "bash", "--norc", "-c", """
+            cp $1/lib/$2-*-all.jar $1/lib/$2-0.0.1-all.jar && touch -d tomorrow $1/lib/$2-0.0.1-all.jar
+            sh -x $1/bin/$1 --help 2>&1 | grep '^+ exec .*-jar'
+            """, "bash", program, module);
+        final String version = Files.readString(installed.home().resolve("lib/version")).strip();
+        assertTrue(started.contains("/lib/" + module + "-" + version + "-all.jar"), started);
+    }
+
     @Test
     @Tag("processes")
     void mapReduceNeedsOnlyAJre() throws Exception {
