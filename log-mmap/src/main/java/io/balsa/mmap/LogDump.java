@@ -80,6 +80,7 @@ public final class LogDump {
     }
 
     private void dump(Path dir) {
+        NodeFolder.require(dir);
         try {
             final VoteFile.Slot slot = VoteFile.read(dir, disk);
             final Identity identity = slot.identity();

@@ -81,9 +81,7 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
      * @throws RaftException       when the directory holds no server, cannot be read, or changes meanwhile
      */
     public static LogStats read(Path dir) {
-        if (MmapStorage.isEmpty(dir)) {
-            throw new RaftException("directory " + dir + " holds no server; give the directory of a node");
-        }
+        NodeFolder.require(dir);
         try {
             final VoteFile.Slot slot = VoteFile.read(dir);
             return of(Recovery.scan(dir, slot, RealDisk.REAL),

@@ -44,9 +44,7 @@ public final class LogVerify {
     }
 
     private static List<String> verify(Path dir, LongFunction<List<String>> further, Disk disk) {
-        if (MmapStorage.isEmpty(dir)) {
-            throw new RaftException("directory " + dir + " holds no server; give the directory of a node");
-        }
+        NodeFolder.require(dir);
         try {
             final VoteFile.Slot slot = VoteFile.read(dir, disk);
             final Recovery.Findings findings = Recovery.scan(dir, slot, disk);

@@ -102,9 +102,7 @@ public final class SnapshotList {
     }
 
     static long clusterOf(Path dir) {
-        if (MmapStorage.isEmpty(dir)) {
-            throw new RaftException("directory " + dir + " holds no server; give the directory of a node");
-        }
+        NodeFolder.require(dir);
         try {
             return VoteFile.read(dir).identity().clusterId();
         } catch (IOException e) {

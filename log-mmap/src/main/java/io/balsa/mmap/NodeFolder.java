@@ -1,0 +1,46 @@
+package io.balsa.mmap;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.balsa.mmap.snapshot.SnapshotDirectory;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.RaftException;
+
+/** Tells a node's directory from any other folder, which must never be taken for a damaged node and rebuilt. */
+final class NodeFolder {
+    private NodeFolder() {
+    }
+
+    /** Refuses a folder without a vote, a log and a snapshot, and names a node's directory nearby. */
+    static void require(Path dir) {
+        try {
+            if (!MmapStorage.isEmpty(dir) && (Files.exists(VoteFile.path(dir)) || !SegmentFiles.list(dir).isEmpty()
+                || hasSnapshots(dir))) {
+                return;
+            }
+            throw new RaftException("directory " + dir + " holds no server; give the directory of a node"
+                + nearby(dir).map(node -> ", such as " + node).orElse(""));
+        } catch (IOException e) {
+            throw new RaftException(
+                "directory " + dir + " cannot be read: " + Causes.of(e) + "; check its path and rights", e);
+        }
+    }
+
+    private static boolean hasSnapshots(Path dir) throws IOException {
+        final Path snapshots = SnapshotDirectory.of(dir);
+        return Files.isDirectory(snapshots) && !SnapshotDirectory.list(snapshots).isEmpty();
+    }
+
+    private static Optional<Path> nearby(Path dir) throws IOException {
+        if (!Files.isDirectory(dir)) {
+            return Optional.empty();
+        }
+        final Stream<Path> above = Stream.iterate(dir.toRealPath().getParent(), up -> up != null, Path::getParent);
+        return Stream.concat(above.limit(2), RealDisk.REAL.list(dir, "*").stream().sorted())
+            .filter(folder -> Files.isRegularFile(VoteFile.path(folder))).findFirst();
+    }
+}
