@@ -8,6 +8,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -40,6 +42,9 @@ import org.jspecify.annotations.NullMarked;
 public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members, Snapshot snapshot,
                            Optional<Membership.Entry> membership) {
     private static final String REMEDY = "use another copy";
+    /** By the first bytes of their files, in hexadecimal. */
+    private static final Map<String, String> COMPRESSORS =
+        Map.of("1f8b08", "gzip", "28b52ffd", "zstd", "fd377a585a00", "xz", "425a68", "bzip2", "04224d18", "lz4");
 
     public SnapshotCopy {
         members = new TreeSet<>(members);
@@ -58,7 +63,22 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
     public static SnapshotCopy of(Path file) throws IOException {
         try (SnapshotReader reader = SnapshotReader.open(file, RealDisk.REAL, REMEDY)) {
             return of(file, reader.summary());
+        } catch (LogCorruptException damage) {
+            throw compressorOf(file).map(program -> new LogCorruptException(file + " is compressed with " + program
+                + "; unpack it first, or pass it through '" + program + " -dc'")).orElse(damage);
         }
+    }
+
+    private static Optional<String> compressorOf(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            final String first = HexFormat.of().formatHex(in.readNBytes(Long.BYTES));
+            return COMPRESSORS.keySet().stream().filter(first::startsWith).findAny().map(COMPRESSORS::get);
+        }
+    }
+
+    /** Tells whether a stream with these first bytes, eight or more, can be a snapshot. */
+    public static boolean canBeginWith(byte[] first) {
+        return SnapshotFormat.hasMagic(first);
     }
 
     private static SnapshotCopy of(Path file, Summary summary) {

@@ -161,6 +161,10 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         if (Files.exists(file)) {
             throw new RaftException(exists);
         }
+        final Path folder = file.toAbsolutePath().getParent();
+        if (folder != null && Files.notExists(folder)) {
+            throw new RaftException(file + " cannot be written: there is no folder " + folder + "; make it first");
+        }
         final Path unfinished = file.resolveSibling(file.getFileName() + "."
             + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + ".unfinished");
         try {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+import io.balsa.cli.BackupPipes;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.UsageException;
 import io.balsa.cli.group.StatusAnswer;
@@ -54,15 +55,15 @@ final class BackupCommand implements Runnable {
             description = "the node to take it from (default: one of --cluster that does not lead, if there is one)")
         private String at;
 
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = BackupPipes.TO)
         private Path file;
 
         @Override
         public Integer call() throws InterruptedException {
             final List<String> cluster = options.cluster();
             final String node = at == null ? sparing(cluster) : options.checked("--at", List.of(at)).getFirst();
-            Results.line("saved " + ProgressLines.during(progress -> Backup.save(file.toAbsolutePath(), cluster, node,
-                options.timeout(), options.credentials(), progress)));
+            BackupPipes.save(file, target -> "saved " + ProgressLines.during(
+                progress -> Backup.save(target, cluster, node, options.timeout(), options.credentials(), progress)));
             return ExitStatus.OK;
         }
 
@@ -84,13 +85,14 @@ final class BackupCommand implements Runnable {
         description = "Reads a backup to its end and checks all of it. Prints what is wrong and ends with status 1, or "
             + "prints ok and a summary.")
     static final class Verify implements Callable<Integer> {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = BackupPipes.FROM)
         private Path file;
 
         @Override
         public Integer call() {
             try {
-                Results.line("ok " + ProgressLines.during(progress -> Backup.verify(file, progress)));
+                Results.line(BackupPipes.describe(file,
+                    source -> "ok " + ProgressLines.during(progress -> Backup.verify(source, progress))));
                 return ExitStatus.OK;
             } catch (LogCorruptException damage) {
                 Results.line(damage.getMessage());
@@ -102,13 +104,13 @@ final class BackupCommand implements Runnable {
     @Command(name = "rescue",
         description = "Saves to FILE all that the stopped survivor of a lost majority holds in DIR, which stays as it "
             + "is. Acknowledged writes that had not reached it are missing. Needs room beside FILE for a copy of "
-            + "DIR and twice the data. "
+            + "DIR and twice the data, and the heap that the node had (-Xmx in BALSA_OPTS). "
             + "Make the new cluster with 'backup restore'.")
     static final class Survivor implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "DIR")
         private Path dir;
 
-        @Parameters(index = "1", paramLabel = "FILE")
+        @Parameters(index = "1", paramLabel = "FILE", description = BackupPipes.TO)
         private Path file;
 
         @Option(names = "--old-nodes-are-stopped", description = "confirms that no node of the old cluster runs again")
@@ -121,8 +123,8 @@ final class BackupCommand implements Runnable {
                     + "again: stop all its nodes for good, then confirm with --old-nodes-are-stopped");
             }
             try {
-                Results.line("rescued " + ProgressLines.during(
-                    progress -> Backup.rescue(Rescue.of(dir).oldMembersAreStopped(true), file, progress)));
+                BackupPipes.save(file, target -> "rescued " + ProgressLines.during(
+                    progress -> Backup.rescue(Rescue.of(dir).oldMembersAreStopped(true), target, progress)));
             } catch (final IllegalArgumentException e) {
                 throw new UsageException(e.getMessage());
             }
@@ -138,7 +140,7 @@ final class BackupCommand implements Runnable {
             + "that has been started: use 'node --rebuild'. Start the nodes with 'node', without --bootstrap, or with "
             + "'cluster'.")
     static final class Restore implements Callable<Integer> {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = BackupPipes.FROM)
         private Path file;
 
         @Option(names = "--dir", required = true, paramLabel = "DIR",
@@ -198,8 +200,9 @@ final class BackupCommand implements Runnable {
         private void restore(SortedMap<Integer, Path> directories, SortedMap<Integer, String> addresses) {
             final RestoredCluster cluster;
             try {
-                cluster = ProgressLines.during(progress -> Backup.restore(file, directories, addresses, clusterName,
-                    founding == null ? OptionalLong.empty() : OptionalLong.of(founding), progress));
+                cluster = BackupPipes.read(file, source -> ProgressLines.during(
+                    progress -> Backup.restore(source, directories, addresses, clusterName,
+                        founding == null ? OptionalLong.empty() : OptionalLong.of(founding), progress)));
             } catch (final IllegalArgumentException e) {
                 throw new UsageException(e.getMessage());
             }

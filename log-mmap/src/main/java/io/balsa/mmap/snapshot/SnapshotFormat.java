@@ -64,6 +64,11 @@ public final class SnapshotFormat {
     private SnapshotFormat() {
     }
 
+    /** Tells whether these bytes begin with the magic of a snapshot. */
+    public static boolean hasMagic(byte[] first) {
+        return first.length >= Long.BYTES && buffer(Long.BYTES).put(first, 0, Long.BYTES).getLong(0) == MAGIC;
+    }
+
     /**
      * What stands before the state.
      *

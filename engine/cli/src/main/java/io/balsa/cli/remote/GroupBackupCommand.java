@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
+import io.balsa.cli.BackupPipes;
 import io.balsa.cli.ConstantName;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.UsageException;
@@ -50,14 +51,13 @@ final class GroupBackupCommand implements Runnable {
             description = "the client port of the member to take it from (default: the first of --cluster that serves)")
         private String at;
 
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = BackupPipes.TO)
         private Path file;
 
         @Override
         public void run() {
-            System.out.println("saved " + summary(options.administer(admin -> BackupFile.save(
-                () -> at == null ? admin.backup(options.timeout()) : admin.backup(at, options.timeout()),
-                file.toAbsolutePath()))));
+            BackupPipes.save(file, target -> "saved " + summary(options.administer(admin -> BackupFile.save(
+                () -> at == null ? admin.backup(options.timeout()) : admin.backup(at, options.timeout()), target))));
         }
     }
 
@@ -65,13 +65,13 @@ final class GroupBackupCommand implements Runnable {
         description = "Reads a backup to its end and checks its checksums. Prints what is wrong and ends with status "
             + "1, or prints ok and a summary.")
     static final class Verify implements Callable<Integer> {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = BackupPipes.FROM)
         private Path file;
 
         @Override
         public Integer call() {
             try {
-                System.out.println("ok " + summary(BackupFile.verify(file)));
+                System.out.println(BackupPipes.describe(file, source -> "ok " + summary(BackupFile.verify(source))));
                 return ExitStatus.OK;
             } catch (LogCorruptException damage) {
                 System.out.println(damage.getMessage());
@@ -86,7 +86,7 @@ final class GroupBackupCommand implements Runnable {
             + "that it printed there, before any member is started. Never restore a member of a group that has "
             + "started: rebuild it.")
     static final class Found implements Runnable {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = BackupPipes.FROM)
         private Path file;
 
         @Option(names = "--members", required = true, split = ",", paramLabel = "N=HOST:PORT",
@@ -115,8 +115,10 @@ final class GroupBackupCommand implements Runnable {
         public void run() {
             final Restore.Group group;
             try {
-                final Restore restore = Restore.of(file, members).durability(durability);
-                group = (founding == null ? restore : restore.founding(founding)).into(directories);
+                group = BackupPipes.read(file, source -> {
+                    final Restore restore = Restore.of(source, members).durability(durability);
+                    return (founding == null ? restore : restore.founding(founding)).into(directories);
+                });
             } catch (IllegalArgumentException e) {
                 throw new UsageException(e.getMessage());
             }
