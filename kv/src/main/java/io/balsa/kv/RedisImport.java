@@ -2,7 +2,10 @@ package io.balsa.kv;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -37,6 +40,7 @@ public final class RedisImport {
     private final AtomicLong copied = new AtomicLong();
     private final AtomicLong kept = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
+    private volatile Optional<SortedMap<Integer, Long>> leftBehind = Optional.empty();
 
     /**
      * Names the source.
@@ -50,7 +54,7 @@ public final class RedisImport {
     }
 
     /**
-     * Copies all keys.
+     * Copies all keys of the database.
      *
      * @param timeout  for each call of the source or the cluster
      * @param replace  whether a key of the source replaces one that the cluster has
@@ -62,6 +66,10 @@ public final class RedisImport {
         final List<HostPort> nodes = cluster.stream().map(HostPort::parse).toList();
         try (ClientCalls target = new ClientCalls(nodes, timeout, credentials.connector());
              RedisConnection source = new RedisConnection(address, database, access.connector(), timeout)) {
+            leftBehind = source.databases().map(all -> {
+                all.remove(database);
+                return Collections.unmodifiableSortedMap(all);
+            });
             new RedisCopy(source, target, replace, "balsa:import:" + UUID.randomUUID(), (key, fate) -> {
                 switch (fate) {
                     case RedisCopy.Fate.Copied() -> copied.incrementAndGet();
@@ -80,6 +88,14 @@ public final class RedisImport {
         } catch (CallException e) {
             throw KvException.of(new CallException(e.fate(), "stopped after " + copied + " keys: " + e.getMessage()));
         }
+    }
+
+    /**
+     * Returns the number of keys in each other database of the source that has some, as {@link #copyTo} found them. It
+     * is absent before that, and where the source refuses INFO.
+     */
+    public Optional<SortedMap<Integer, Long>> leftBehind() {
+        return leftBehind;
     }
 
     /** Returns how far the import is. Any thread. */

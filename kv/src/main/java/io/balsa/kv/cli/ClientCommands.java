@@ -111,7 +111,8 @@ final class ClientCommands {
     }
 
     @Command(name = "scan",
-        description = "Prints the keys that start with a prefix, in the order of their bytes, one a line.")
+        description = "Prints the keys that start with a prefix, in the order of their bytes, one a line. A "
+            + "control character shows as \\xHH; --json is exact.")
     static int scan(@Mixin ClientOptions options, @Mixin ReadOptions reads,
                     @Option(names = "--limit", paramLabel = "N", defaultValue = "" + Long.MAX_VALUE,
                         description = "print at most N keys (default: all)") long limit,
@@ -136,7 +137,7 @@ final class ClientCommands {
                     PairsAsJson.of(some, client.getAll(some)).forEach(Results::line);
                     reads.note(client);
                 } else {
-                    some.forEach(Results::line);
+                    some.forEach(key -> Results.line(ControlCharacters.escape(key)));
                 }
             }
             reads.report(client);

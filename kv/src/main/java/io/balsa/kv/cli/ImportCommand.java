@@ -3,7 +3,7 @@ package io.balsa.kv.cli;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -17,21 +17,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Copies the keys of a Redis server into the cluster. */
-@Command(name = "import", description = {"Copies all keys of a running Redis or Valkey, with their expiries.",
+@Command(name = "import", description = {"Copies one database of a running Redis or Valkey, with its expiries.",
     "Only reads from the source; stop its writers first. Names each key that the cluster cannot take, and then ends "
-        + "with status 1. An interrupted import can be run again."})
+        + "with status 1. Names the other databases that hold keys. An interrupted import can be run again."})
 final class ImportCommand implements Callable<Integer> {
     private static final int SHOWN_KEY_BYTES = 200;
 
     @Mixin
     private ClientOptions options;
 
-    @Option(names = "--from", required = true, paramLabel = "HOST:PORT", description = "the source")
+    @Option(names = "--from", required = true, paramLabel = "HOST:PORT|URL",
+        description = "the source; a URL is redis://[[USER:]PASSWORD@]HOST[:PORT][/DB], or rediss://... for TLS. Other "
+            + "users of this host can see a password in it")
     private String from;
 
-    @Option(names = "--from-db", defaultValue = "0", paramLabel = "N",
-        description = "its database (default: ${DEFAULT-VALUE})")
-    private int database;
+    @Option(names = "--from-db", paramLabel = "N", description = "its database (default: that of the URL, or 0)")
+    private Integer database;
 
     @Option(names = "--from-user", paramLabel = "NAME", description = "the user there (default: 'default')")
     private String user;
@@ -56,28 +57,51 @@ final class ImportCommand implements Callable<Integer> {
         try (progress) {
             final RedisImport.Counts counts = source.copyTo(options.cluster(), options.timeout(), options.credentials(),
                 replace, (key, reason) -> Messages.error("key \"" + shown(key) + "\" is not copied: " + reason));
+            nameLeftBehind(source);
             Results.line(line(counts));
             return counts.refused() == 0 ? ExitStatus.OK : ExitStatus.NEGATIVE;
         }
     }
 
     private RedisImport source() {
-        if (user != null && passwordFile == null) {
-            throw new UsageException("--from-user needs --from-password-file");
-        }
         try {
-            Credentials access = tls ? Credentials.NONE.withTls() : Credentials.NONE;
-            if (authorities != null) {
-                access = access.withTls(authorities);
+            final RedisUrl url = RedisUrl.parse(from, passwordFile != null);
+            if (database != null && url.database().orElse(database) != database) {
+                throw new UsageException("--from-db and the URL of --from name different databases; give one");
             }
-            if (passwordFile != null) {
-                access = access.withPassword(Objects.requireNonNullElse(user, User.DEFAULT_NAME),
-                    CredentialOptions.password(passwordFile));
-            }
-            return new RedisImport(from, database, access);
+            return new RedisImport(url.address().toString(), database == null ? url.database().orElse(0) : database,
+                access(url));
         } catch (IllegalArgumentException e) {
             throw new UsageException("--from: " + e.getMessage());
         }
+    }
+
+    private Credentials access(RedisUrl url) {
+        if (user != null && !url.user().orElse(user).equals(user)) {
+            throw new UsageException("--from-user and the URL of --from name different users; give one");
+        }
+        if (passwordFile != null && url.password().isPresent()) {
+            throw new UsageException("--from-password-file and the URL of --from both give a password; give one");
+        }
+        final Optional<String> name = url.user().or(() -> Optional.ofNullable(user));
+        final Optional<String> password =
+            url.password().or(() -> Optional.ofNullable(passwordFile).map(CredentialOptions::password));
+        if (name.isPresent() && password.isEmpty()) {
+            throw new UsageException((user == null ? "the user of --from" : "--from-user")
+                + " needs --from-password-file");
+        }
+        final Credentials channel = authorities != null ? Credentials.NONE.withTls(authorities)
+            : tls || url.tls() ? Credentials.NONE.withTls() : Credentials.NONE;
+        return password.map(secret -> channel.withPassword(name.orElse(User.DEFAULT_NAME), secret)).orElse(channel);
+    }
+
+    private static void nameLeftBehind(RedisImport source) {
+        source.leftBehind().ifPresentOrElse(
+            others -> others.forEach((number, keys) -> Messages.info("database " + number + " of the source has "
+                + keys + (keys == 1 ? " key" : " keys") + ", which this import leaves behind; --from-db " + number
+                + " copies that database, into the same keyspace")),
+            () -> Messages.info("the source refuses INFO, so it may have other databases that this import leaves "
+                + "behind; look at its 'INFO keyspace', and copy them with --from-db"));
     }
 
     private static String line(RedisImport.Counts counts) {

@@ -14,7 +14,7 @@ import io.balsa.node.ExitStatus;
 final class LastResort implements Thread.UncaughtExceptionHandler {
     // Made while there is memory.
     private final FileOutputStream stderr = new FileOutputStream(FileDescriptor.err);
-    private final byte[] line = "balsa: the heap is full, so this process ends; start it with more (-Xmx)\n"
+    private final byte[] line = "balsa: the heap is full, so this process ends; give it more (-Xmx in BALSA_OPTS)\n"
         .getBytes(StandardCharsets.UTF_8);
 
     @Override

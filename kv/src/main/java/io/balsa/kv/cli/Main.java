@@ -13,6 +13,7 @@ import io.balsa.cli.KeygenCommand;
 import io.balsa.cli.LeaderCommand;
 import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
+import io.balsa.cli.UrlPasswords;
 import io.balsa.cli.UsageException;
 import io.balsa.cli.remote.GroupCommand;
 import io.balsa.client.AdminException;
@@ -41,6 +42,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         "3:no answer in time, and the message says whether a write may have happened; from a node: its heap was full",
         "4:local failure: port in use, full disk, unwritable stdout, damaged data at a node's start",
         "69:no JDK was found, it refused its options, or Balsa could not be built",
+        "129:stopped cleanly by SIGHUP, which reloads nothing",
         "130:stopped cleanly by Ctrl-C", "134:the JVM crashed and left a file hs_err_pid*.log",
         "137:killed by SIGKILL, perhaps for lack of memory", "143:stopped cleanly by SIGTERM"})
 public final class Main implements Runnable {
@@ -136,7 +138,7 @@ public final class Main implements Runnable {
 
     private static int reportUsage(ParameterException mistake, String[] args) {
         Messages.error(NodeSettings.originOf(mistake.getCommandLine().getCommandSpec(), mistake.getArgSpec())
-            .map(origin -> origin + ": ").orElse("") + explained(mistake)
+            .map(origin -> origin + ": ").orElse("") + UrlPasswords.hide(explained(mistake), args)
             + "; see '" + mistake.getCommandLine().getCommandSpec().qualifiedName() + " --help'");
         return ExitStatus.USAGE;
     }

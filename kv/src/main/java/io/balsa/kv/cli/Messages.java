@@ -1,5 +1,6 @@
 package io.balsa.kv.cli;
 
+import io.balsa.cli.UrlPasswords;
 import io.balsa.cli.group.OptionNames;
 import io.balsa.raft.spi.GuardedLogger;
 
@@ -23,6 +24,11 @@ final class Messages {
     }
 
     private static String line(String message) {
-        return "balsa: " + OptionNames.translate(message);
+        return "balsa: " + ControlCharacters.escape(forOperators(message));
+    }
+
+    /** Returns a message of the libraries in the terms of this program. */
+    static String forOperators(String message) {
+        return UrlPasswords.hide(OptionNames.translate(message)).replace("(-Xmx)", "(-Xmx in BALSA_OPTS)");
     }
 }

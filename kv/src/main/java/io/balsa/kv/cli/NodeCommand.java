@@ -136,7 +136,7 @@ final class NodeCommand implements Callable<Integer> {
         if (printsConfig) {
             return printConfig();
         }
-        OptionNames.translateOutputOf(Logger.getLogger(""));
+        OptionNames.translateOutputOf(Logger.getLogger(""), Messages::forOperators);
         if (marksRoutine) {
             Routine.markOutputOf(Logger.getLogger(""));
         }

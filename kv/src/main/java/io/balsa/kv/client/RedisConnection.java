@@ -13,6 +13,10 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.balsa.kv.data.Decimal;
@@ -29,6 +33,7 @@ import io.balsa.kv.store.User;
  */
 public final class RedisConnection implements AutoCloseable {
     private static final int LONGEST_LINE = 4096;
+    private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d{1,9}):keys=([1-9]\\d{0,17})");
 
     private final Socket socket = new Socket();
     private final InputStream in;
@@ -83,6 +88,18 @@ public final class RedisConnection implements AutoCloseable {
     <R extends KvReply> R ask(Class<R> expected, Object... command) throws IOException {
         send(words(command));
         return expect(expected, receive());
+    }
+
+    /** Returns the number of keys in each database that has some, or nothing where the server refuses to tell. */
+    public Optional<SortedMap<Integer, Long>> databases() throws IOException {
+        send(words("INFO", "keyspace"));
+        if (!(receive() instanceof KvReply.Bulk(byte[] info)) || info == null) {
+            return Optional.empty();
+        }
+        final SortedMap<Integer, Long> keys = new TreeMap<>();
+        DATABASE.matcher(new String(info, US_ASCII)).results()
+            .forEach(line -> keys.put(Integer.valueOf(line.group(1)), Long.valueOf(line.group(2))));
+        return Optional.of(keys);
     }
 
     /** Holds the answer to one step of a scan. */

@@ -5,6 +5,9 @@ import java.net.InetSocketAddress;
 /** An address as people write it: {@code host:port}, an IPv6 host in brackets. */
 public record HostPort(String host, int port) {
     public static HostPort parse(String text) {
+        if (text.contains("://") || text.contains("@")) { // not quoted, since it may hold a password
+            throw new IllegalArgumentException("an address is host:port, such as 127.0.0.1:7400, and no URL");
+        }
         final int colon = text.lastIndexOf(':');
         try {
             final int port = Integer.parseInt(text.substring(colon + 1));

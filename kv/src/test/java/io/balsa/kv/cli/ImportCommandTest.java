@@ -40,6 +40,8 @@ class ImportCommandTest {
     private Server redis;
     private Server balsa;
     private final Random random = new Random(1);
+    private String login = "";
+    private String database = "";
 
     @BeforeEach
     void start() throws IOException {
@@ -129,6 +131,24 @@ class ImportCommandTest {
     }
 
     @Test
+    void aUrlNamesLoginAndDatabaseAndTheOthersAreNamed() throws IOException {
+        redis.ask("MSET", "a", "1", "b", "2");
+        redis.ask("SELECT", "3");
+        redis.ask("SET", "c", "3");
+        redis.ask("ACL", "SETUSER", "ann", "on", ">p@ss/+w", "~*", "+@all");
+        login = "redis://ann:p%40ss%2F+w@";
+        database = "/3";
+        assertImport(0, "database 0 of the source has 2 keys");
+        assertEquals("*[$3]", balsa.ask("MGET", "c").toString());
+        assertImport(2, "different databases", "--from-db", "0");
+
+        redis.ask("ACL", "SETUSER", "ann", "-info");
+        assertImport(0, "the source refuses INFO");
+        login = "redis://ann:wrong@";
+        assertImport(2, "the source 127.0.0.1:" + redis.port() + " refuses");
+    }
+
+    @Test
     void theSourceMaySpeakTls() throws Exception {
         final Certificates authority = new Certificates(dir, "authority");
         final TlsContext.Identity identity = authority.issue("redis");
@@ -149,7 +169,8 @@ class ImportCommandTest {
     }
 
     private void assertImport(int status, String printed, String... options) {
-        final String[] words = Stream.concat(Stream.of("import", "--from", "127.0.0.1:" + redis.port(), "--cluster",
+        final String from = login + "127.0.0.1:" + redis.port() + database;
+        final String[] words = Stream.concat(Stream.of("import", "--from", from, "--cluster",
             "127.0.0.1:" + balsa.port(), "--timeout", "60s"), Stream.of(options)).toArray(String[]::new);
         final PrintStream out = System.out;
         final PrintStream err = System.err;

@@ -23,7 +23,7 @@ final class LastResortTest {
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx16m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Greedy.class.getName())
             .redirectErrorStream(true).start();
-        assertEquals("balsa: the heap is full, so this process ends; start it with more (-Xmx)\n",
+        assertEquals("balsa: the heap is full, so this process ends; give it more (-Xmx in BALSA_OPTS)\n",
             new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         assertEquals(ExitStatus.UNAVAILABLE, process.waitFor());
     }

@@ -9,6 +9,7 @@ import io.balsa.cli.KeygenCommand;
 import io.balsa.cli.LeaderCommand;
 import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
+import io.balsa.cli.UrlPasswords;
 import io.balsa.cli.UsageException;
 import io.balsa.cli.group.OptionNames;
 import io.balsa.mapreduce.InvalidJobException;
@@ -62,7 +63,7 @@ public final class Main implements Runnable {
 
     /** A message on stderr. */
     static void say(String message) {
-        System.err.println("mr: " + Printable.line(message));
+        System.err.println("mr: " + Printable.line(UrlPasswords.hide(message)));
     }
 
     private static int statusOf(Exception failure) throws Exception {
@@ -82,7 +83,8 @@ public final class Main implements Runnable {
     private static int onMistake(ParameterException mistake, String[] args) {
         final String what = String.valueOf(mistake.getMessage()).lines().findFirst().orElse("wrong command line")
             .replace("for option option ", "for option "); // picocli doubles the word
-        say(what + "; '" + mistake.getCommandLine().getCommandSpec().qualifiedName() + " --help' tells more");
+        say(UrlPasswords.hide(what, args) + "; '" + mistake.getCommandLine().getCommandSpec().qualifiedName()
+            + " --help' tells more");
         return ExitStatus.USAGE;
     }
 }
