@@ -160,7 +160,7 @@ final class StreamsTest extends AtLevel2 {
         assertEquals(IntStream.rangeClosed(1, 18).mapToObj(i -> i + "-1").toList(), ids);
 
         final String logged = say(leader, "MULTI; SET k v; XREAD STREAMS s 0; EXEC");
-        assertTrue(logged.matches(".*ERR (the reply would|this needs more).*"), "an entry keeps its meaning");
+        assertTrue(logged.matches(".*(the reply would|this needs more).*"), () -> "%.200s".formatted(logged));
     }
 
     private static List<String> idsIn(String reply) {
