@@ -169,7 +169,7 @@ final class CoordinatorCommand implements Callable<Integer> {
         while (!(lab && node.isOver())) {
             final Optional<String> failure = node.failure();
             if (failure.isPresent()) {
-                Main.say("coordinator " + id + " has stopped: " + forOperators(failure.get()));
+                Main.say("coordinator " + id + " has stopped: " + OptionNames.translate(failure.get()));
                 return ExitStatus.FAILED;
             }
             if (!voted && node.votes()) {
