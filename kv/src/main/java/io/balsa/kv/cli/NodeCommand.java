@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 
 import io.balsa.cli.Admission;
@@ -130,6 +131,8 @@ final class NodeCommand implements Callable<Integer> {
     /** With what to ask for admission, if this node has never been a member that votes. */
     private Optional<Credentials> admission = Optional.empty();
     private boolean hadData;
+    /** Completes once the end of the node has been reported. */
+    private final CompletableFuture<Void> reported = new CompletableFuture<>();
 
     @Override
     public Integer call() {
@@ -141,8 +144,9 @@ final class NodeCommand implements Callable<Integer> {
             Routine.markOutputOf(Logger.getLogger(""));
         }
         final KvNode node = start();
+        final CompletableFuture<Optional<String>> end = node.ended();
         // Also runs on SIGTERM and Ctrl-C: the log gets its mark of a clean stop.
-        Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close-node"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node, end), "close-node"));
         for (final String notice : node.notices()) {
             if (node.warnings().contains(notice)) {
                 Messages.info(notice);
@@ -150,7 +154,6 @@ final class NodeCommand implements Callable<Integer> {
                 routine(notice);
             }
         }
-        final CompletableFuture<Optional<String>> end = node.ended();
         admission.ifPresent(credentials -> beginAdmission(credentials, node));
         if (stopWithParent) {
             Thread.ofPlatform().daemon().name("parent-watch").start(() -> {
@@ -160,7 +163,18 @@ final class NodeCommand implements Callable<Integer> {
         }
         final Optional<String> failure = end.join();
         failure.ifPresent(why -> Messages.error("node " + id + " has stopped: " + why));
+        reported.complete(null);
         return failure.isPresent() ? ExitStatus.FAILED : ExitStatus.OK;
+    }
+
+    /** The status of a signal stands for a clean stop, so a failure during the stop takes its place. */
+    private void close(KvNode node, CompletableFuture<Optional<String>> end) {
+        final boolean isSignal = !end.isDone();
+        node.close();
+        if (isSignal && node.status().failure().isPresent()) {
+            reported.completeOnTimeout(null, 2, TimeUnit.SECONDS).join(); // stderr may be stalled
+            Runtime.getRuntime().halt(ExitStatus.FAILED);
+        }
     }
 
     private void routine(String message) {
