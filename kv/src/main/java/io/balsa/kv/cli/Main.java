@@ -40,7 +40,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         "1:the answer is no: absent key, unexpected value, unhealthy cluster, damaged data",
         "2:the command line or an argument is wrong, or access is denied; nothing was changed",
         "3:no answer in time, and the message says whether a write may have happened; from a node: its heap was full",
-        "4:local failure: port in use, full disk, unwritable stdout, damaged data at a node's start",
+        "4:local failure: port in use, full disk, unwritable stdout, a node's files are damaged or gone",
         "69:no JDK was found, it refused its options, or Balsa could not be built",
         "129:stopped cleanly by SIGHUP, which reloads nothing",
         "130:stopped cleanly by Ctrl-C", "134:the JVM crashed and left a file hs_err_pid*.log",
