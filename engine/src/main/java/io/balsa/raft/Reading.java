@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *  STALE          some time ago                   any member     nothing
  * </pre>
  *
- * <p>{@link RaftNode#age} tells how old the state of a member may be.
+ * <p>{@link RaftNode#age} tells how old the state of a member may be, by the monotonic clock alone.
  */
 @NullMarked
 public final class Reading {
@@ -48,8 +48,13 @@ public final class Reading {
     }
 
     /**
-     * Returns a reading at any member that shows every commit older than {@code age}. No two clocks are compared: a
-     * member counts from when it asked the leader.
+     * Returns a reading at any member that shows every commit older than {@code age}. A member counts from when it
+     * asked the leader, by its own clocks.
+     *
+     * <p>The monotonic clock stands still in a suspended machine, so a {@link RaftNode} adds what its wall clock has
+     * gained. That helps only if the wall clock is corrected before the process runs again, and a {@link RaftAgent} has
+     * none. Otherwise a read <b>can be older</b> by the length of the suspension, for up to {@code age} after it. Where
+     * that does harm, read with {@link #ANYWHERE}.
      *
      * @throws IllegalArgumentException when {@code age} is not positive
      */

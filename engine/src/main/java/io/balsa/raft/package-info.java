@@ -57,7 +57,8 @@
  * only when it is set, so shorten the lease before you shorten the election timeout, or each election waits for the
  * stored length.
  *
- * <p><b>A lease assumes that the members' monotonic clocks agree in rate within 10 %.</b>
+ * <p><b>A lease assumes that the members' monotonic clocks agree in rate within 10 %.</b> A time daemon changes that
+ * rate while it slews, chrony by up to 8.3 % on each host, so limit it: {@code maxslewrate 1000}.
  * <table class="striped">
  * <tr><th>event <th>reads by {@code LEASE}
  * <tr><td>a collector's pause, {@code SIGSTOP}, a partition, a restart, a wall clock that is set <td>linearizable

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.call;
 
+import java.util.function.LongSupplier;
+
 import io.balsa.raft.Outcome;
 
 /**
@@ -14,10 +16,16 @@ final class AgedReads {
     private int mask;
     private long head;
     private long tail;
+    /** Null where the driver has no wall clock. */
+    private Standstill standstill;
 
     AgedReads(Freshness freshness, Callers callers) {
         this.freshness = freshness;
         this.callers = callers;
+    }
+
+    void compareWith(LongSupplier wallClockMillis) {
+        standstill = new Standstill(wallClockMillis);
     }
 
     /** Makes room for so many reads, a power of two. */
@@ -36,7 +44,10 @@ final class AgedReads {
 
     /** Called at the beginning of a cycle: lets those read for whom the state is new enough, the others must ask. */
     void look(long nowNs, long appliedIndex, ReadIndexRequests requests) {
-        final long ageNs = head == tail ? 0 : freshness.ageNs(nowNs);
+        if (standstill != null) {
+            standstill.begin(nowNs);
+        }
+        final long ageNs = head == tail ? 0 : ageNs(nowNs);
         while (head != tail) {
             final int at = (int) head++ & mask;
             if (ageNs < maxAgeNs[at]) {
@@ -45,6 +56,12 @@ final class AgedReads {
                 requests.ask(slot[at], nowNs);
             }
         }
+    }
+
+    private long ageNs(long nowNs) {
+        final long ageNs = freshness.ageNs(nowNs);
+        final long missedNs = standstill == null ? 0 : standstill.sinceNs(freshness.reachedNs(), nowNs);
+        return ageNs + Math.min(missedNs, Long.MAX_VALUE - Math.max(0, ageNs));
     }
 
     void stop() {

@@ -56,9 +56,10 @@ public final class Reads {
         requests.widen(capacity);
     }
 
-    /** Has the lease dropped when this wall clock and the clock of the cycles part. Before the first cycle. */
+    /** Lets leases and ages notice when this wall clock and the clock of the cycles part. Before the first cycle. */
     public void compareWith(LongSupplier wallClockMillis) {
         leased.compareWith(wallClockMillis);
+        aged.compareWith(wallClockMillis);
     }
 
     /** As {@link RaftCore#leaseEndNs}. */
