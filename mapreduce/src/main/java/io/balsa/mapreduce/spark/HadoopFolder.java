@@ -87,6 +87,6 @@ record HadoopFolder(HadoopFiles files, String uri) implements OutputFolder {
 
     @Override
     public void force() {
-        // Each change is durable when its call returns.
+        // A change of names is durable when its call returns. When data reaches the disks is up to the file system.
     }
 }
