@@ -190,7 +190,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
     private static MediaDriver.Context driverContext(BufferDirectory directory, ErrorHandler errors) {
         final BufferPlan plan = directory.plan();
-        return new MediaDriver.Context()
+        return AeronDefaults.driver()
             .aeronDirectoryName(directory.ofDriver().toString())
             .threadingMode(ThreadingMode.INVOKER)
             .epochClock(STEADY_CLOCK)
@@ -230,7 +230,7 @@ final class EmbeddedAeron implements AutoCloseable {
     }
 
     private static Aeron.Context clientContext(BufferDirectory directory, ErrorHandler errors) {
-        return new Aeron.Context()
+        return AeronDefaults.client()
             .aeronDirectoryName(directory.ofDriver().toString())
             .useConductorAgentInvoker(true)
             .epochClock(STEADY_CLOCK)

@@ -74,6 +74,27 @@
  * <p><b>Garbage.</b> The JDK allocates an address for a datagram whose sender differs from the last one, which mostly
  * happens at a leader. A socket for each peer would avoid that, at a system call for each in every turn.
  *
+ * <h2>A newer Aeron</h2>
+ * {@link io.balsa.aeron.LibraryVersions} admits one minor release, since Balsa builds on parts of
+ * {@code io.aeron.driver} that change between them:
+ * <table class="striped">
+ * <tr><th>class <th>builds on <th>assumes
+ * <tr><td>{@code SendingSocket}, {@code ListeningSocket} <td>{@code SendChannelEndpoint},
+ * {@code ReceiveChannelEndpoint} <td>every datagram passes the overridden methods; <b>any other way bypasses the
+ * seal</b>
+ * <tr><td>{@code SendFlow}, {@code ReceiveFlow} <td>{@code UnicastFlowControl}, {@code CongestionControl},
+ * {@code NetworkPublication} <td>the driver calls them on the loop
+ * <tr><td>{@code SocketBell} <td>{@code FeedbackDelayGenerator} <td>a retry's delay is asked for with each NAK
+ * <tr><td>{@code LogAllocator} <td>the names of log files <td>an image's log exists before its congestion control
+ * <tr><td>{@code EmbeddedAeron}, {@code AeronDefaults} <td>{@code MediaDriver.Context} <td>no thread is started, an
+ * idle turn counts no work, and every property has a setter
+ * </table>
+ *
+ * <p>The sources of Aeron 1.52 show what a port needs; it has not been run. Drop the call of
+ * {@code asyncExecutorEnabled}, which is gone: its successor runs on the invoker's thread by itself. Logs are made by
+ * that agent, in a later turn than the request, so check {@code Shortage} and {@code TermChange}. Begin at 1.52.2,
+ * since the sender of 1.52.0 and 1.52.1 counts work while it is idle, which keeps the loop from sleeping.
+ *
  * <h2>Loss and congestion</h2>
  * One layer repairs loss. The transport numbers its datagrams, the receiver reports which have arrived, and the sender
  * repeats all gaps of a window together. Raft sends an entry again only after a rejection, a broken connection, or when
