@@ -5,7 +5,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -26,11 +27,13 @@ import org.jspecify.annotations.Nullable;
  * the level.
  */
 final class CommandGate<C, R> {
-    private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final long PAUSE_MS = 10;
 
     private final RaftNode<R> node;
     private final EncodedMachine<C, R, ?> machine;
     private final RecordCodec<C> codec;
+    /** Its thread ends when idle. The JDK's timer never ends, and keeps the class loader of its first caller. */
+    private final ScheduledThreadPoolExecutor timer;
     /** Null while a caller writes to it. Virtual threads are too many for a buffer each. */
     private final AtomicReference<@Nullable CborOutput> spare = new AtomicReference<>();
 
@@ -38,6 +41,10 @@ final class CommandGate<C, R> {
         this.node = node;
         this.machine = machine;
         codec = machine.commands();
+        timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name(node.name() + "-level").factory());
+        timer.setKeepAliveTime(100, TimeUnit.MILLISECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        timer.setRemoveOnCancelPolicy(true);
     }
 
     SubmitOutcome<R> submit(@Nullable CommandId id, C command, Duration timeout) {
@@ -68,7 +75,7 @@ final class CommandGate<C, R> {
         return node.stream(this::encodeExact);
     }
 
-    /** Keeps a caller's chained action off the JDK's one timer thread. */
+    /** Keeps a caller's chained action off the timer's one thread. */
     private void onOwnThread(Runnable task) {
         Thread.ofPlatform().daemon().name(node.name() + "-refusal").start(task);
     }
@@ -101,8 +108,9 @@ final class CommandGate<C, R> {
     private CompletableFuture<Optional<Reason>> exactLevel(RuntimeException refusal, Duration timeout) {
         final CompletableFuture<Optional<Reason>> answer = new CompletableFuture<>();
         ask(answer, refusal);
-        return answer.completeOnTimeout(Optional.of(Reason.NO_LEADER), TimeUnit.NANOSECONDS.convert(timeout),
-            TimeUnit.NANOSECONDS).thenCompose(this::refine);
+        final Future<Boolean> expiry = timer.schedule(() -> answer.complete(Optional.of(Reason.NO_LEADER)),
+            TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        return answer.whenComplete((obstacle, failure) -> expiry.cancel(false)).thenCompose(this::refine);
     }
 
     private CompletableFuture<Optional<Reason>> refine(Optional<Reason> obstacle) {
@@ -127,7 +135,7 @@ final class CommandGate<C, R> {
                 && refused.reason() == Outcome.Reason.STOPPED)) {
                 answer.complete(Optional.of(Reason.STOPPED));
             } else if (!answer.isDone()) {
-                SOON.execute(() -> ask(answer, refusal));
+                timer.schedule(() -> ask(answer, refusal), PAUSE_MS, TimeUnit.MILLISECONDS);
             }
         });
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -25,8 +26,8 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
         @Override
         protected Codecs<?, ?, ?> computeValue(Class<?> machine) {
-            final JavaType[] types =
-                RecordCodec.TYPES.findTypeParameters(RecordCodec.TYPES.constructType(machine), TypedMachine.class);
+            final TypeFactory factory = Jackson.types();
+            final JavaType[] types = factory.findTypeParameters(factory.constructType(machine), TypedMachine.class);
             if (types.length == 0 || Stream.of(types).anyMatch(JavaType::isJavaLangObject)) {
                 throw new IllegalArgumentException(machine.getName() + " must name its three types, as in"
                     + " implements TypedMachine<Command, Reply, State>");

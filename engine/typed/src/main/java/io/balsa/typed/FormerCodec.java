@@ -26,10 +26,12 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactoryBuilder;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -73,13 +75,11 @@ final class FormerCodec {
     }
 
     private static ObjectMapper mapper() {
-        // What was written must be readable, however long: the log and the snapshots have limits of their own.
-        final StreamReadConstraints anyLength = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE)
-            .maxNameLength(Integer.MAX_VALUE).maxNumberLength(Integer.MAX_VALUE).build();
-        final CBORFactory factory = CBORFactory.builder().streamReadConstraints(anyLength)
+        final CBORFactory factory = ofAnyLength()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // its table throws when keys of maps collide
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET).disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
         final ObjectMapper mapper = CBORMapper.builder(factory)
+            .annotationIntrospector(new JacksonAnnotationIntrospector()) // the shared one keeps classes of annotations
             .addModules(new Jdk8Module(), new JavaTimeModule(), ExactTexts.module(),
                 new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
@@ -94,6 +94,19 @@ final class FormerCodec {
         PRIMITIVES.forEach(type -> mapper.configOverride(type).setIncludeAsProperty(
             only(JsonInclude.Include.NON_DEFAULT)));
         return mapper;
+    }
+
+    /** What was written must be readable, however long: the log and the snapshots have limits of their own. */
+    private static CBORFactoryBuilder ofAnyLength() {
+        if (!Jackson.parsersAreAtLeast(15)) { // which brought the limits
+            return CBORFactory.builder();
+        }
+        final StreamReadConstraints.Builder limits =
+            StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).maxNumberLength(Integer.MAX_VALUE);
+        if (Jackson.parsersAreAtLeast(16)) {
+            limits.maxNameLength(Integer.MAX_VALUE);
+        }
+        return CBORFactory.builder().streamReadConstraints(limits.build());
     }
 
     private static JsonInclude.Value only(JsonInclude.Include components) {

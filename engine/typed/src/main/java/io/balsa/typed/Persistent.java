@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
@@ -43,10 +44,10 @@ enum Persistent {
     }
 
     /** Returns the type of {@code java.util} that is stored in place of the declared one. */
-    JavaType plain(JavaType declared) {
+    JavaType plain(JavaType declared, TypeFactory types) {
         return this == MAP
-            ? RecordCodec.TYPES.constructParametricType(plain, declared.getKeyType(), declared.getContentType())
-            : RecordCodec.TYPES.constructParametricType(plain, declared.getContentType());
+            ? types.constructParametricType(plain, declared.getKeyType(), declared.getContentType())
+            : types.constructParametricType(plain, declared.getContentType());
     }
 
     /** Returns the refusal of stored keys or elements that a sorted kind would merge. */

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8TypeModifier;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
@@ -52,9 +50,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the values
  */
 public final class RecordCodec<T> implements Codec<T> {
-    /** Resolves types as the former form does, which knows {@code Optional}. */
-    static final TypeFactory TYPES = TypeFactory.defaultInstance().withModifier(new Jdk8TypeModifier());
-
     private static final int STREAM_BYTES = 8 << 10;
     private static final int SAMPLE_DEPTH = 6;
     private static final int SAMPLE_ATTEMPTS = 100;
@@ -82,6 +77,9 @@ public final class RecordCodec<T> implements Codec<T> {
         this.type = type;
         name = type.getRawClass().getSimpleName();
         types = new StorableTypes(type);
+        if (types.isAnnotated()) {
+            Jackson.requireForAnnotations(name);
+        }
         shape = types.shape();
         isInDoubt = !types.doubts().isEmpty();
     }
@@ -90,9 +88,10 @@ public final class RecordCodec<T> implements Codec<T> {
      * Returns the codec of a type. Keep it: making one is slow.
      *
      * @throws IllegalArgumentException that names the component whose type cannot be stored
+     * @throws RaftException            when the Jackson on the class path is too old for the type
      */
     public static <T> RecordCodec<T> of(Class<T> type) {
-        return new RecordCodec<>(TYPES.constructType(type));
+        return new RecordCodec<>(Jackson.types().constructType(type));
     }
 
     /**

@@ -13,38 +13,60 @@ import org.jspecify.annotations.Nullable;
 
 /** Reaches the fields and the canonical constructor of a record. Accessors may compute, so they are passed over. */
 final class RecordParts {
-    private static final ClassValue<RecordParts> ALL = new ClassValue<>() {
-        @Override
-        protected RecordParts computeValue(Class<?> type) {
-            try {
-                return new RecordParts(type);
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalArgumentException(type.getName() + " is no complete record: " + e, e);
-            }
-        }
-    };
+    // A record's class keeps these values, so they are the JDK's alone: an object of Balsa would keep Balsa's loader.
+    private static final ClassValue<RecordComponent[]> COMPONENTS = cached(Class::getRecordComponents);
+    private static final ClassValue<Field[]> FIELDS = cached(RecordParts::fieldsOf);
+    private static final ClassValue<Constructor<?>> CONSTRUCTORS = cached(RecordParts::constructorOf);
 
     private final Class<?> type;
     private final RecordComponent[] components;
     private final Field[] fields;
     private final Constructor<?> constructor;
 
-    private RecordParts(Class<?> type) throws ReflectiveOperationException {
+    private interface Reflection<T> {
+        T of(Class<?> type) throws ReflectiveOperationException;
+    }
+
+    private RecordParts(Class<?> type) {
         this.type = type;
-        components = type.getRecordComponents();
-        constructor =
-            type.getDeclaredConstructor(Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
+        components = COMPONENTS.get(type);
+        constructor = CONSTRUCTORS.get(type);
+        fields = FIELDS.get(type);
+    }
+
+    static RecordParts of(Class<?> type) {
+        return new RecordParts(type);
+    }
+
+    private static <T> ClassValue<T> cached(Reflection<T> reflection) {
+        return new ClassValue<>() {
+            @Override
+            protected T computeValue(Class<?> type) {
+                try {
+                    return reflection.of(type);
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalArgumentException(type.getName() + " is no complete record: " + e, e);
+                }
+            }
+        };
+    }
+
+    private static Constructor<?> constructorOf(Class<?> type) throws NoSuchMethodException {
+        final Constructor<?> constructor = type.getDeclaredConstructor(
+            Stream.of(COMPONENTS.get(type)).map(RecordComponent::getType).toArray(Class<?>[]::new));
         // Jackson asks for the access, so a module opens its records to that one module alone.
         ClassUtil.checkAndFixAccess(constructor, true);
-        fields = new Field[components.length];
+        return constructor;
+    }
+
+    private static Field[] fieldsOf(Class<?> type) throws NoSuchFieldException {
+        final RecordComponent[] components = COMPONENTS.get(type);
+        final Field[] fields = new Field[components.length];
         for (int place = 0; place < fields.length; place++) {
             fields[place] = type.getDeclaredField(components[place].getName());
             ClassUtil.checkAndFixAccess(fields[place], true);
         }
-    }
-
-    static RecordParts of(Class<?> type) {
-        return ALL.get(type);
+        return fields;
     }
 
     int count() {

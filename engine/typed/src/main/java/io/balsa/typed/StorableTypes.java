@@ -28,6 +28,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PCollection;
 import org.pcollections.PMap;
@@ -47,6 +48,7 @@ final class StorableTypes {
         Map.class, LinkedHashMap::new, SequencedMap.class, LinkedHashMap::new, LinkedHashMap.class, LinkedHashMap::new,
         SortedMap.class, TreeMap::new, NavigableMap.class, TreeMap::new, TreeMap.class, TreeMap::new);
 
+    private final TypeFactory types = Jackson.types();
     private final Map<JavaType, Shape> named = new HashMap<>();
     private final Map<Class<?>, Map<String, Class<?>>> sealed = new LinkedHashMap<>();
     private final Set<String> doubts = new LinkedHashSet<>();
@@ -100,7 +102,7 @@ final class StorableTypes {
         }
         if (raw == Optional.class || OPTIONAL_NUMBERS.containsKey(raw)) {
             final JavaType content = raw == Optional.class ? type.containedTypeOrUnknown(0)
-                : RecordCodec.TYPES.constructType(OPTIONAL_NUMBERS.get(raw));
+                : types.constructType(OPTIONAL_NUMBERS.get(raw));
             doubtUnless(raw == Optional.class && !content.hasRawClass(Optional.class), type, place);
             return OptionalShape.of(raw, shapeOf(content, place));
         }
@@ -112,7 +114,7 @@ final class StorableTypes {
         }
         final Persistent kind = Persistent.of(type);
         if (kind != null) {
-            final JavaType plain = kind.plain(type);
+            final JavaType plain = kind.plain(type, types);
             return new PersistentShape(kind,
                 kind == Persistent.MAP ? map(plain, place, true) : collection(plain, place, true));
         }
@@ -140,7 +142,7 @@ final class StorableTypes {
         final RecordParts parts = RecordParts.of(type.getRawClass());
         for (int place = 0; place < parts.count(); place++) {
             shape.define(place, shapeOf(
-                RecordCodec.TYPES.resolveMemberType(parts.component(place).getGenericType(), type.getBindings()),
+                types.resolveMemberType(parts.component(place).getGenericType(), type.getBindings()),
                 parts.name(place)));
         }
         return shape;
@@ -161,13 +163,13 @@ final class StorableTypes {
     }
 
     /** Gives a generic case the type arguments of its interface. Those that stay open keep their bounds. */
-    private static JavaType caseOf(JavaType parent, Class<?> child) {
-        final JavaType bounded = RecordCodec.TYPES.constructType(child);
+    private JavaType caseOf(JavaType parent, Class<?> child) {
+        final JavaType bounded = types.constructType(child);
         if (child.getTypeParameters().length == 0 || parent.getBindings().isEmpty()) {
             return bounded;
         }
         try {
-            final JavaType bound = RecordCodec.TYPES.constructSpecializedType(parent, child);
+            final JavaType bound = types.constructSpecializedType(parent, child);
             return bound.getBindings().getTypeParameters().stream().allMatch(JavaType::isJavaLangObject) ? bounded
                 : bound;
         } catch (IllegalArgumentException otherArguments) { // such a case is never a value of this parent

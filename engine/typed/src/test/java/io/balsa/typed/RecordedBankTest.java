@@ -177,7 +177,7 @@ class RecordedBankTest {
     }
 
     private static List<String> lossesOf(Class<?> type) {
-        return new StorableTypes(RecordCodec.TYPES.constructType(type)).losses();
+        return new StorableTypes(Jackson.types().constructType(type)).losses();
     }
 
     @Test

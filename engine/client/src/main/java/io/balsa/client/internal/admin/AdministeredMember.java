@@ -49,4 +49,8 @@ public interface AdministeredMember {
 
     /** Runs a short task later. */
     void after(Duration delay, Runnable task);
+
+    /** Drops the tasks of {@link #after}, now and from now on. */
+    default void dropDelayed() {
+    }
 }

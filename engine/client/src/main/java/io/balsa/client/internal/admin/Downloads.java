@@ -122,6 +122,7 @@ final class Downloads {
     /** Closes all snapshots, also those that are still being taken. */
     synchronized void closeAll() {
         isClosed = true;
+        member.dropDelayed();
         List.copyOf(open.keySet()).forEach(this::close);
     }
 

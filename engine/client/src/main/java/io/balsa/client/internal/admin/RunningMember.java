@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -29,6 +30,8 @@ final class RunningMember implements AdministeredMember {
 
     private final RaftNode<?> node;
     private final ThreadPoolExecutor threads;
+    /** The JDK's timer never ends, and keeps the class loader of its first caller. */
+    private final ScheduledThreadPoolExecutor timer;
 
     RunningMember(RaftNode<?> node) {
         this.node = node;
@@ -38,6 +41,10 @@ final class RunningMember implements AdministeredMember {
                     + " already; ask again later");
             });
         threads.allowCoreThreadTimeOut(true);
+        timer = new ScheduledThreadPoolExecutor(1, threads.getThreadFactory(), new ThreadPoolExecutor.DiscardPolicy());
+        timer.setKeepAliveTime(2, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     @Override
@@ -91,7 +98,13 @@ final class RunningMember implements AdministeredMember {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the task
     public void after(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run).execute(task);
+        timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void dropDelayed() {
+        timer.shutdown();
     }
 }
