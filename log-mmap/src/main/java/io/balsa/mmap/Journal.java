@@ -15,6 +15,7 @@ import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.OS;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.shutdown.PriorityHook;
+import net.openhft.chronicle.core.threads.CleaningThreadLocal;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
@@ -82,6 +83,11 @@ final class Journal implements AutoCloseable {
         /** Returns the modules that use the JDK's internals, the library's core first. */
         static List<Module> modules() {
             return List.of(Jvm.class.getModule(), Bytes.class.getModule(), PosixAPI.class.getModule());
+        }
+
+        /** With assertions on, Chronicle keeps the threads that have used it, and so their class loaders. */
+        static void forgetEndedThreads() {
+            CleaningThreadLocal.cleanupNonCleaningThreads();
         }
 
         static boolean hasNativePart() {

@@ -580,6 +580,7 @@ final class MmapRaftLog implements RaftLog {
         Threads.join(writerThread);
         coldReader.close();
         preparer.stop();
+        Journal.Library.forgetEndedThreads();
         if (!progress.failureTold()) {
             progress.checkHealthy();
         }
