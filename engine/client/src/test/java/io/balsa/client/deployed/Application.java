@@ -29,7 +29,8 @@ public final class Application implements Consumer<Path> {
 
     /** Jackson remembers the annotations that it has met. */
     @Retention(RetentionPolicy.RUNTIME)
-    @interface Checked {}
+    @interface Checked {
+    }
 
     enum Unit {
         PIECE
@@ -76,9 +77,9 @@ public final class Application implements Consumer<Path> {
             TypedNode.start(BalsaNode.development(directory).cluster("deployed"), new Commands())) {
             assertEquals(1, node.submit(add, TIMEOUT).orElseThrow());
             try (Monitor monitor = Monitor.of(node.raft()).directory(directory).start();
-                ClientPort port = ClientPort.on(address).serve(node.raft(), commands, Codec.LONG).start();
-                BalsaClient client = BalsaClient.of(List.of(address)).cluster("deployed").open();
-                CommandStream<Command, Long> stream = client.stream(commands, Codec.LONG, TIMEOUT)) {
+                 ClientPort port = ClientPort.on(address).serve(node.raft(), commands, Codec.LONG).start();
+                 BalsaClient client = BalsaClient.of(List.of(address)).cluster("deployed").open();
+                 CommandStream<Command, Long> stream = client.stream(commands, Codec.LONG, TIMEOUT)) {
                 assertEquals(2, stream.submitAsync(add, TIMEOUT).join().orElseThrow());
                 client.admin().backup(TIMEOUT).close();
             }
