@@ -163,6 +163,18 @@ final class StreamsTest extends AtLevel2 {
         assertTrue(logged.matches(".*(the reply would|this needs more).*"), () -> "%.200s".formatted(logged));
     }
 
+    @Test
+    void theLastStreamIsServedBehindOthersThatFillEachReply() throws IOException {
+        leader.ask("XADD", "s", "1-1", "a", "x".repeat(1_000_000));
+        say(leader, "XADD t 99-1 a b");
+        final String read = "XREAD STREAMS" + " s".repeat(17) + " t" + " 0".repeat(18);
+        boolean isServed = false;
+        for (int i = 0; i < 100 && !isServed; i++) { // chance picks the first stream
+            isServed = idsIn(say(leader, read)).contains("99-1");
+        }
+        assertTrue(isServed);
+    }
+
     private static List<String> idsIn(String reply) {
         final List<String> ids =
             Pattern.compile("\\[(\\d+-1),").matcher(reply).results().map(id -> id.group(1)).toList();
