@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.zip.ZipOutputStream;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -77,13 +78,14 @@ final class DistributionIT {
     @ParameterizedTest
     @CsvSource({"balsa, kv", "mr, mapreduce"})
     void theJarOfAnotherVersionIsPassedOver(String program, String module) throws Exception {
-        installed.run(0, "cp", "-r", "/opt/balsa", program);
-        final String started = installed.run(0, "bash", "--norc", "-c", """
-            cp $1/lib/$2-*-all.jar $1/lib/$2-0.0.1-all.jar && touch -d tomorrow $1/lib/$2-0.0.1-all.jar
-            sh -x $1/bin/$1 --help 2>&1 | grep '^+ exec .*-jar'
-            """, "bash", program, module);
-        final String version = Files.readString(installed.home().resolve("lib/version")).strip();
-        assertTrue(started.contains("/lib/" + module + "-" + version + "-all.jar"), started);
+        final Path other = installed.home().resolve("lib/" + module + "-0.0.1-all.jar");
+        new ZipOutputStream(Files.newOutputStream(other)).close(); // whole and newer, but it cannot run
+        try {
+            final String help = installed.run(0, "/opt/balsa/bin/" + program, "--help");
+            assertTrue(help.contains("Usage: " + program), help);
+        } finally {
+            Files.delete(other);
+        }
     }
 
     @Test
