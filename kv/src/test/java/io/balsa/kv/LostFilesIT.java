@@ -1,0 +1,31 @@
+package io.balsa.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+import io.balsa.node.ExitStatus;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node's process tells by its status that its files are gone. */
+@Tag("processes")
+@Timeout(120)
+final class LostFilesIT {
+    @Test
+    void aStopBySigtermJustAfterTheLossIsNoCleanOne(@TempDir Path dir) throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(1, dir)) {
+            cluster.startAll();
+            cluster.awaitLeader(Duration.ofSeconds(60));
+            Files.delete(cluster.nodeDir(0).resolve("vote"));
+            cluster.stop(0);
+            assertEquals(ExitStatus.FAILED, cluster.awaitExit(0));
+            assertTrue(cluster.allMessages().contains("vote was removed"), cluster.allMessages());
+        }
+    }
+}
