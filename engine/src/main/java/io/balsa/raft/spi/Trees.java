@@ -84,8 +84,9 @@ public final class Trees {
     public static boolean isOwn(Path entry) {
         try {
             final UserPrincipal owner = Files.getOwner(entry, NOFOLLOW_LINKS);
+            final Path folder = entry.toAbsolutePath().getParent();
             return (Files.exists(PROCESS) && owner.equals(Files.getOwner(PROCESS)))
-                || owner.equals(ownerOfNewFilesIn(entry.toAbsolutePath().getParent()));
+                || (folder != null && owner.equals(ownerOfNewFilesIn(folder)));
         } catch (IOException unknown) {
             return false;
         }
