@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +31,17 @@ final class FileWatch {
     private static final String GONE = "was removed, moved or hidden by a mount";
 
     /** What a name led to. A directory is known by its device alone, since an overlay may renumber it. */
-    private record Found(Object device, Object inode, long bytes) {
+    private record Found(Object device, Object inode, long bytes, FileTime modified) {
         static Found at(Path path) throws IOException {
-            final Map<String, Object> read = Files.readAttributes(path, "unix:dev,ino,size,isDirectory");
-            return (Boolean) read.get("isDirectory") ? new Found(read.get("dev"), "directory", 0)
-                : new Found(read.get("dev"), read.get("ino"), (Long) read.get("size"));
+            final Map<String, Object> read =
+                Files.readAttributes(path, "unix:dev,ino,size,isDirectory,lastModifiedTime");
+            final FileTime modified = (FileTime) read.get("lastModifiedTime");
+            return (Boolean) read.get("isDirectory") ? new Found(read.get("dev"), "directory", 0, modified)
+                : new Found(read.get("dev"), read.get("ino"), (Long) read.get("size"), modified);
+        }
+
+        boolean looksLike(Found other) {
+            return device.equals(other.device) && bytes == other.bytes && modified.equals(other.modified);
         }
 
         Optional<String> changeSince(Found before, long leastBytes) {
@@ -51,6 +58,8 @@ final class FileWatch {
     /** Outermost first, so that the message names the whole loss. */
     private final Map<Path, Found> fixed = new LinkedHashMap<>();
     private final NavigableMap<Integer, Found> known = new TreeMap<>();
+    /** What the last look found of the segments that were complete before it. */
+    private final NavigableMap<Integer, Found> complete = new TreeMap<>();
     private volatile int firstNeeded;
     private volatile boolean isLost;
     /** Of the preparer. */
@@ -107,6 +116,7 @@ final class FileWatch {
         fixed.forEach((path, before) -> find(path, now -> now.changeSince(before, before.bytes))
             .ifPresent(what -> lose(path, what)));
         known.headMap(firstNeeded).clear();
+        complete.headMap(firstNeeded).clear();
         segments.forEachFrom(firstNeeded, this::lookAtSegment);
         return !isLost;
     }
@@ -124,7 +134,13 @@ final class FileWatch {
     }
 
     private void lookAtSegment(int segment, Path file) {
+        final boolean isComplete = segments.endOrMost(segment) != Integer.MAX_VALUE;
         final Optional<String> change = find(file, now -> {
+            // FUSE, SMB and FAT may renumber a file that nobody has open.
+            final Found last = isComplete ? complete.put(segment, now) : null;
+            if (last != null && now.looksLike(last)) {
+                known.put(segment, now);
+            }
             final Found before = known.computeIfAbsent(segment, first -> now);
             // The unused end is cut off once the table has the end, so the table is asked last.
             return now.changeSince(before, Math.min(before.bytes, segments.endOrMost(segment)));
@@ -151,9 +167,9 @@ final class FileWatch {
     }
 
     private void lose(Path path, String what) {
-        isLost = true;
         progress.poison(path + " " + what + " while this node ran: it stops, since a restart would lack what it has "
             + "acknowledged; put the files back, or start it with BalsaNode.rebuild(true), so that its peers restore "
             + "them", null);
+        isLost = true; // last: it ends the looks, and there may be no memory for the message
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -72,7 +73,7 @@ class FileWatchTest {
         switch (loss) {
             case REMOVED -> Trees.delete(lost);
             case MOVED -> Files.move(lost, temp.resolve("away"));
-            case REPLACED -> Files.move(Files.copy(lost, temp.resolve("copy")), lost, StandardCopyOption.ATOMIC_MOVE);
+            case REPLACED -> replace(lost, FileTime.fromMillis(0));
             case EMPTIED -> Files.write(lost, new byte[0]);
         }
         final List<Path> left = all(temp);
@@ -80,6 +81,28 @@ class FileWatchTest {
         final String message = assertThrows(StorageException.class, storage::close).getMessage();
         assertTrue(message.startsWith(lost + " " + words), message);
         assertEquals(left, all(temp));
+    }
+
+    private void replace(Path file, FileTime modified) throws IOException {
+        final Path copy = Files.setLastModifiedTime(Files.copy(file, temp.resolve("copy")), modified);
+        Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Test
+    void aNewNumberAloneIsALossOnlyOfTheSegmentInUse() throws IOException {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 1, 100));
+        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL);
+        Directories.awaitNextSegment(dir);
+        awaitIdlePreparer(storage.log());
+        assertTrue(logOf(storage).areFilesInPlace());
+        final Path complete = Directories.segments(dir).getFirst();
+        replace(complete, Files.getLastModifiedTime(complete));
+        assertTrue(logOf(storage).areFilesInPlace());
+        final Path inUse = Directories.segments(dir).getLast();
+        replace(inUse, Files.getLastModifiedTime(inUse));
+        final String message = assertThrows(StorageException.class, storage::close).getMessage();
+        assertTrue(message.startsWith(inUse + " was replaced"), message);
     }
 
     @Test
