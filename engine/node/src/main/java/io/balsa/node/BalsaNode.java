@@ -273,7 +273,11 @@ public final class BalsaNode {
         try {
             return Threads.uninterrupted(() -> openAll(state));
         } catch (OutOfMemoryError e) {
+            GuardedLogger.flush();
             throw OpenNode.withoutMemory(groupName + "-" + id, e);
+        } catch (RuntimeException | Error e) {
+            GuardedLogger.flush(); // the program may exit now, and java.util.logging drops its handlers then
+            throw e;
         }
     }
 

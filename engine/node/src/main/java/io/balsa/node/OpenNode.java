@@ -100,7 +100,11 @@ public final class OpenNode implements AutoCloseable {
         try {
             node = RaftNode.start(config, storage, transport, machine, loopThread);
         } catch (OutOfMemoryError e) {
+            GuardedLogger.flush();
             throw withoutMemory(name, e);
+        } catch (RuntimeException | Error e) {
+            GuardedLogger.flush(); // the program may exit now
+            throw e;
         }
         final WriterChoice choice = storage.writerChoice();
         LOGGER.log(System.Logger.Level.INFO, name + ": uses the log writer '"
@@ -126,6 +130,7 @@ public final class OpenNode implements AutoCloseable {
                     storage.close();
                 }
             });
+            GuardedLogger.flush();
         }
     }
 }
