@@ -25,13 +25,13 @@ record RedisUrl(HostPort address, boolean tls, Optional<String> user, Optional<S
      * @throws IllegalArgumentException when it has neither form
      */
     static RedisUrl parse(String text, boolean hasPassword) {
-        if (!text.contains("://")) {
+        if (!text.contains("/") && !text.contains("@")) {
             return new RedisUrl(HostPort.parse(text), false, Optional.empty(), Optional.empty(), OptionalInt.empty());
         }
         final Matcher url = URL.matcher(text);
         if (!url.matches()) {
-            throw new IllegalArgumentException("a URL has the scheme redis or rediss, a host, and at most a user, a "
-                + "password, a port and the number of a database; it takes no options after '?'");
+            throw new IllegalArgumentException("a URL is redis://[[USER:]PASSWORD@]HOST[:PORT][/DB], or the same with "
+                + "rediss:// for TLS; it takes no options after '?'");
         }
         final int port = url.group("port") == null ? USUAL_PORT : Integer.parseInt(url.group("port"));
         if (port > 0xFFFF) {

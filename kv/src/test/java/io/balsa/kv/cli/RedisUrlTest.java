@@ -3,6 +3,7 @@ package io.balsa.kv.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -27,6 +28,14 @@ final class RedisUrlTest {
         final RedisUrl url = RedisUrl.parse(text, hasPassword);
         assertEquals(parts, url + " " + url.tls() + " " + url.user().orElse("-") + " " + url.password().orElse("-")
             + " " + url.database().orElse(-1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:/:secret@db:7000", ":secret@db:7000", "redis//db:7000", "db:7000/1", "http://db"})
+    void aMistypedUrlIsAnsweredWithTheRightForm(String text) {
+        assertEquals("a URL is redis://[[USER:]PASSWORD@]HOST[:PORT][/DB], or the same with rediss:// for TLS; it "
+            + "takes no options after '?'",
+            assertThrows(IllegalArgumentException.class, () -> RedisUrl.parse(text, false)).getMessage());
     }
 
     @ParameterizedTest
