@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
+import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberOptions;
 import io.balsa.cli.UsageException;
 import io.balsa.cli.group.Newcomer;
@@ -131,8 +131,6 @@ final class NodeCommand implements Callable<Integer> {
     /** With what to ask for admission, if this node has never been a member that votes. */
     private Optional<Credentials> admission = Optional.empty();
     private boolean hadData;
-    /** Completes once the end of the node has been reported. */
-    private final CompletableFuture<Void> reported = new CompletableFuture<>();
 
     @Override
     public Integer call() {
@@ -146,7 +144,8 @@ final class NodeCommand implements Callable<Integer> {
         final KvNode node = start();
         final CompletableFuture<Optional<String>> end = node.ended();
         // Also runs on SIGTERM and Ctrl-C: the log gets its mark of a clean stop.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node, end), "close-node"));
+        final MemberEnd exit = MemberEnd.watch(node::close, () -> node.status().failure(),
+            why -> Messages.error("node " + id + " has stopped: " + why));
         for (final String notice : node.notices()) {
             if (node.warnings().contains(notice)) {
                 Messages.info(notice);
@@ -161,20 +160,8 @@ final class NodeCommand implements Callable<Integer> {
                 end.complete(Optional.empty());
             });
         }
-        final Optional<String> failure = end.join();
-        failure.ifPresent(why -> Messages.error("node " + id + " has stopped: " + why));
-        reported.complete(null);
-        return failure.isPresent() ? ExitStatus.FAILED : ExitStatus.OK;
-    }
-
-    /** The status of a signal stands for a clean stop, so a failure during the stop takes its place. */
-    private void close(KvNode node, CompletableFuture<Optional<String>> end) {
-        final boolean isSignal = !end.isDone();
-        node.close();
-        if (isSignal && node.status().failure().isPresent()) {
-            reported.completeOnTimeout(null, 2, TimeUnit.SECONDS).join(); // stderr may be stalled
-            Runtime.getRuntime().halt(ExitStatus.FAILED);
-        }
+        end.join();
+        return exit.status();
     }
 
     private void routine(String message) {

@@ -18,6 +18,7 @@ import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
 import io.balsa.cli.LogWriterOption;
+import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberOptions;
 import io.balsa.cli.UsageException;
 import io.balsa.cli.group.Group;
@@ -30,7 +31,6 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.Access;
 import io.balsa.monitor.MonitorServer;
 import io.balsa.monitor.cli.HttpOptions;
-import io.balsa.node.ExitStatus;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
 import picocli.CommandLine.Command;
@@ -101,7 +101,8 @@ final class CoordinatorCommand implements Callable<Integer> {
         final boolean hadData = !MmapStorage.isEmpty(data);
         final CoordinatorNode.Options options = options(data, hadData, newcomer, clusterKey);
         final CoordinatorNode node = CoordinatorNode.start(options);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "close-coordinator"));
+        final MemberEnd end = MemberEnd.watch(() -> stop(node), node::failure,
+            why -> Main.say("coordinator " + id + " has stopped: " + OptionNames.translate(why)));
         node.notices().forEach(Main::say);
         Main.say("coordinator " + id + " is asked at " + node.address() + ", data in " + dir);
         server.ifPresent(open -> {
@@ -122,7 +123,8 @@ final class CoordinatorCommand implements Callable<Integer> {
                 }
             });
         }
-        return watch(node);
+        awaitEnd(node);
+        return end.status();
     }
 
     private CoordinatorNode.Options options(Path data, boolean hadData, Optional<Newcomer> newcomer,
@@ -164,21 +166,15 @@ final class CoordinatorCommand implements Callable<Integer> {
         }
     }
 
-    private int watch(CoordinatorNode node) throws InterruptedException {
+    private void awaitEnd(CoordinatorNode node) throws InterruptedException {
         boolean voted = node.votes();
-        while (!(lab && node.isOver())) {
-            final Optional<String> failure = node.failure();
-            if (failure.isPresent()) {
-                Main.say("coordinator " + id + " has stopped: " + OptionNames.translate(failure.get()));
-                return ExitStatus.FAILED;
-            }
+        while (!(lab && node.isOver()) && node.failure().isEmpty()) {
             if (!voted && node.votes()) {
                 voted = true;
                 Main.say("coordinator " + id + " holds the log and votes now");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MS);
         }
-        return ExitStatus.OK;
     }
 
     private void stop(CoordinatorNode node) {

@@ -98,6 +98,11 @@ final class Mr implements AutoCloseable {
         assertEquals(0, new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor());
     }
 
+    /** Sends SIGTERM; it may have ended already. */
+    void terminate() {
+        process.destroy();
+    }
+
     int status() {
         return process.exitValue();
     }

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.samples.Samples;
+import io.balsa.node.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.MemoryDir;
 import io.balsa.raft.testkit.NodeBuffers;
@@ -69,6 +70,26 @@ final class ServiceIT {
         assertEquals("\n".repeat(maps), String.join("", Texts.contents(begun).values()), "each map ran once");
         assertEquals(maps, Texts.contents(dir.resolve("upper")).size());
         assertEquals("LINE 39\n", Files.readString(dir.resolve("upper/mr-out-39")));
+    }
+
+    @Test
+    void theStatusOfSigtermStandsOnlyForACleanStop() throws Exception {
+        final Path words = Files.createDirectories(dir.resolve("words"));
+        try (Mr coordinator = coordinator(words, "--bootstrap")) {
+            coordinator.await(() -> coordinator.err().contains("is asked at " + link), "it does not serve");
+            ask(words, 0, "status");
+            coordinator.terminate();
+            assertEquals(143, coordinator.awaitEnd(), coordinator::err);
+        }
+        try (Mr coordinator = coordinator(words)) {
+            coordinator.await(() -> coordinator.err().contains("is asked at " + link), "it does not serve");
+            Files.delete(dir.resolve("c0/vote"));
+            coordinator.terminate();
+            assertEquals(ExitStatus.FAILED, coordinator.awaitEnd(), coordinator::err);
+            assertEquals(1, coordinator.err().lines()
+                .filter(line -> line.startsWith("mr: coordinator 0 has stopped: ") && line.contains("vote was removed"))
+                .count(), coordinator::err);
+        }
     }
 
     @Test
