@@ -49,12 +49,6 @@
       <dependencies>
         <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <!-- so that the monitor's jar is built before the Spring Boot example needs it -->
-      <id>spring</id>
-      <dependencies>
         <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
