@@ -51,7 +51,7 @@ class DiskRoomTest {
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
-            usable = Directories.SMALL.segmentBytes() - 1;
+            usable = Directories.SMALL.segmentBytes() - 1L;
             final int before = allocations.get();
             fill(log);
             awaitLooks(2);

@@ -33,7 +33,7 @@ class FileWatchTest {
     @TempDir
     private Path temp;
 
-    private enum Loss {
+    enum Loss {
         REMOVED, MOVED, REPLACED, EMPTIED
     }
 
