@@ -1,11 +1,11 @@
 package io.balsa.client;
 
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ class RedeployTest {
     /** Also clears soft references, by which the JDK's method handles keep any record that was compared. */
     private static void collectAll() {
         final int beyondTheHeap = Math.toIntExact(Runtime.getRuntime().maxMemory() / Long.BYTES + 1);
-        assertThrows(OutOfMemoryError.class, () -> Reference.reachabilityFence(new long[beyondTheHeap]));
+        assertThrows(OutOfMemoryError.class, () -> assertNotNull(new long[beyondTheHeap]));
     }
 
     /** The calling thread lives on, as those of a server do, so what is left in its thread locals counts. */
