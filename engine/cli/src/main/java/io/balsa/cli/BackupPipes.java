@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -35,7 +36,7 @@ public final class BackupPipes {
     private static final int FILE_TYPE = 0xF000;
     private static final int CHARACTER_DEVICE = 0x2000;
     private static final int BLOCK_DEVICE = 0x6000;
-    private static final int FIRST_BYTES = 4096;
+    private static final int PART_BYTES = 256 << 10;
 
     private BackupPipes() {
     }
@@ -145,12 +146,19 @@ public final class BackupPipes {
 
         /** Stops early where the bytes are no backup: they may never end, and the first ones show what is wrong. */
         void fill(InputStream in) throws IOException {
-            final byte[] first = in.readNBytes(FIRST_BYTES);
-            try (OutputStream out = Files.newOutputStream(file)) {
-                out.write(first);
-                if (SnapshotCopy.canBeginWith(first)) {
-                    in.transferTo(out);
-                }
+            // On JDK 21, transferTo and readNBytes(int) seek, which a pipe refuses.
+            final byte[] part = new byte[PART_BYTES];
+            int length = in.readNBytes(part, 0, PART_BYTES);
+            final boolean isBackup = SnapshotCopy.canBeginWith(Arrays.copyOf(part, length));
+            do {
+                append(Arrays.copyOf(part, length));
+                length = isBackup ? in.readNBytes(part, 0, PART_BYTES) : 0;
+            } while (length > 0);
+        }
+
+        private void append(byte[] part) {
+            try {
+                Files.write(file, part, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             } catch (IOException e) {
                 throw noRoom(folder.getParent(), e);
             }
