@@ -8,7 +8,6 @@ import java.util.OptionalLong;
 import io.balsa.cli.group.Hindrance;
 import io.balsa.cli.group.Json;
 import io.balsa.cli.group.NodeStatus;
-import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.RaftMetrics;
@@ -21,17 +20,18 @@ public final class StatusText {
     private StatusText() {
     }
 
-    public static String json(Replica replica, KvStateMachine machine, GrowthGate gate, List<Hindrance> ofPaths) {
+    public static String json(Replica replica, KvStateMachine machine, long stateLimit, boolean isFull,
+                              List<Hindrance> ofPaths) {
         final Optional<RaftMetrics> metrics = replica.metrics();
         final RaftStatus status = metrics.map(RaftMetrics::status).orElseGet(replica::status);
         final List<Hindrance> hindrances = new ArrayList<>(metrics.map(Hindrance::ofDisks).orElse(List.of()));
-        if (gate.isFull()) {
+        if (isFull) {
             hindrances.add(new Hindrance(status.nodeId(), "has a full store: "
-                + HeapShare.mebibytes(machine.heapBytes()) + " of " + HeapShare.mebibytes(gate.limit())));
+                + HeapShare.mebibytes(machine.heapBytes()) + " of " + HeapShare.mebibytes(stateLimit)));
         }
         hindrances.addAll(ofPaths);
         final NodeStatus.Store store = new NodeStatus.Store((long) machine.sessionCount(),
-            (long) machine.view().map().size(), machine.heapBytes(), gate.limit());
+            (long) machine.view().map().size(), machine.heapBytes(), stateLimit);
         return Json.write(NodeStatus.of(status, replica.standing(), replica.sealStatus(), store, hindrances));
     }
 

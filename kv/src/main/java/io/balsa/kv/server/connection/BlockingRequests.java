@@ -88,7 +88,8 @@ final class BlockingRequests implements AutoCloseable {
             case Request.OfGroup asked -> new GroupDesk(shared.replica(), shared.router(),
                 Duration.ofNanos(shared.requestDeadlineNs())).answer(asked);
             case Control control when control == Control.STATUS ->
-                Response.text(StatusText.json(shared.replica(), shared.machine(), shared.router().gate(),
+                Response.text(StatusText.json(shared.replica(), shared.machine(), shared.router().gate().limit(),
+                    shared.router().gate().isFull(),
                     shared.node().paths().hindrances(shared.replica().leadership().nodeId(), Instant.now())));
             case Control control when control == Control.NODES -> otherMembers();
             default -> throw new IllegalStateException(request + " is answered at once");
