@@ -44,8 +44,14 @@ public final class Levels {
     public static final int SHORT_HEADERS = 6;
     /** MapReduce jobs that follow Hadoop's rules for commands and packed files, and claims that name a level. */
     public static final int HADOOP_RULES = 7;
+    /** Sessions that their callers close. */
+    public static final int CLOSED_SESSIONS = 8;
+    /** The random id of a group's founding, which positions of the feed carry. */
+    public static final int FOUNDING = 8;
+    /** Members that answer a command from any entry with its id. Nothing is stored, so they only have to know it. */
+    public static final int JOINED_COPIES = 8;
 
-    private static final int NEWEST = HADOOP_RULES;
+    private static final int NEWEST = CLOSED_SESSIONS;
 
     private Levels() {
     }
