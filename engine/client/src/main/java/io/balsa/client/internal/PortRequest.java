@@ -19,9 +19,23 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param clusterId the first id that the client heard; empty before that
  * @param seenIndex the highest index in an answer to this client
  */
-public record PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body) {
+public record PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body,
+                          Ticket ticket) {
     /** The longest name of a group or a query, in bytes. */
     public static final int MAX_NAME = 1024;
+
+    /** Makes a request without a ticket. */
+    public PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body) {
+        this(operation, group, clusterId, seenIndex, body, Ticket.NONE);
+    }
+
+    /**
+     * Returns whether the port watches the caller, and cancels the handler's future once the caller has left. Otherwise
+     * the handler needs a timeout of its own.
+     */
+    public boolean isWatched() {
+        return ticket.client() != 0;
+    }
 
     /** Returns the message. */
     public byte[] encode() {

@@ -22,10 +22,17 @@ final class Quota {
         return most - held.get();
     }
 
-    /** Holds an amount until the work has ended. What the work throws fails the future. */
+    /** Holds an amount until the work has ended, and returns the work's own future, so that cancelling reaches it. */
+    @SuppressWarnings("FutureReturnValueIgnored") // giving back cannot fail
     <T> CompletableFuture<T> hold(long amount, Supplier<CompletableFuture<T>> work) {
+        final CompletableFuture<T> begun;
+        try {
+            begun = work.get();
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
         held.addAndGet(amount);
-        return CompletableFuture.completedFuture(work).thenCompose(Supplier::get)
-            .whenComplete((value, thrown) -> held.addAndGet(-amount));
+        begun.whenComplete((value, thrown) -> held.addAndGet(-amount));
+        return begun;
     }
 }

@@ -15,6 +15,8 @@ public record Result(Status status, long index, byte[] body) {
     public static final int MAX_BODY = RequestLink.MAX_MESSAGE - 4096;
 
     private static final int MAX_LINE = 1000;
+    /** Part of the messages: older clients know no further status, and show the line. */
+    private static final String OVERLOADED = "it is overloaded: ";
 
     /** Tells the client how to go on. The order is part of the messages. */
     public enum Status {
@@ -40,6 +42,11 @@ public record Result(Status status, long index, byte[] body) {
         return because(Status.ELSEWHERE, why);
     }
 
+    /** Returns the {@link Status#ELSEWHERE} of a member that has too much work. The client pauses before it goes on. */
+    public static Result overloaded(String why) {
+        return elsewhere(OVERLOADED + why);
+    }
+
     /** See {@link Status#NOT_HERE}. */
     public static Result notHere(String why) {
         return because(Status.NOT_HERE, why);
@@ -63,6 +70,10 @@ public record Result(Status status, long index, byte[] body) {
     /** Returns why the operation is not done. */
     public String why() {
         return new String(body, UTF_8);
+    }
+
+    boolean isOverloaded() {
+        return status == Status.ELSEWHERE && why().startsWith(OVERLOADED);
     }
 
     private static Result because(Status status, String why) {
