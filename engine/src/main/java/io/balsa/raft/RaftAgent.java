@@ -148,6 +148,11 @@ public final class RaftAgent<R> {
         return parts.submissions().offer(Submission.ofSession(timeout)).outcome;
     }
 
+    /** As {@link RaftNode#closeSession}, without waiting. Any thread. */
+    public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
+        return parts.submissions().offer(Submission.ofClose(session, timeout)).outcome;
+    }
+
     /**
      * Asks to read what is committed now; see {@link RaftNode#awaitReadable}. Any thread.
      *

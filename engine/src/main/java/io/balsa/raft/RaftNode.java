@@ -148,7 +148,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Opens a session for a client; the reply is its {@link CommandId#session()}. It is valid at all members until it
-     * expires by the {@link SessionLimits}. After any other outcome, call again.
+     * is closed, or expires by the {@link SessionLimits}. After any other outcome, call again.
      */
     public SubmitOutcome<Long> openSession(Duration timeout) {
         runner.refuseToWaitForItself("openSession", "another thread");
@@ -158,6 +158,21 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** The same without waiting; completes as {@link #submitAsync(byte[], Duration)} does. */
     public CompletableFuture<SubmitOutcome<Long>> openSessionAsync(Duration timeout) {
         return runner.promise(agent.openSession(timeout));
+    }
+
+    /**
+     * Closes a session and frees its replies; the reply is its id, also when it was gone already. Its commands that
+     * come later in the log end as {@code SESSION_EXPIRED}. While this member knows a level below 8, the call is at
+     * once {@code NOT_UPGRADED}, and the session stays until it expires.
+     */
+    public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
+        runner.refuseToWaitForItself("closeSession", "another thread");
+        return awaitOutcome(Submission.ofClose(session, timeout));
+    }
+
+    /** Closes a session without waiting; completes as {@link #submitAsync(byte[], Duration)} does. */
+    public CompletableFuture<SubmitOutcome<Long>> closeSessionAsync(long session, Duration timeout) {
+        return runner.promise(agent.closeSession(session, timeout));
     }
 
     /**

@@ -59,8 +59,8 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /** The time ran out before a leader could be given the command, or this member was removed. */
         NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
         /** The time ran out while the group's level was too low, or a member lacked sessions. */
-        NOT_UPGRADED("start all members with ExactlyOnce; sessions need level 2, streams and the feed level 5: ask for"
-            + " Change.upgrade() or `member upgrade`"),
+        NOT_UPGRADED("start all members with ExactlyOnce; sessions need level 2, streams and the feed level 5, closing"
+            + " a session level 8: ask for Change.upgrade() or `member upgrade`"),
         /** Too many commands or bytes are under way at this member. */
         OVERLOADED("too much is under way; try again later"),
         /** Longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
@@ -88,7 +88,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /** The calling thread was interrupted. */
         INTERRUPTED("the caller was interrupted"),
         /** The group has no such session. An earlier attempt may have been applied; no later one will be. */
-        SESSION_EXPIRED("its session has expired; read the state, and open another session"),
+        SESSION_EXPIRED("its session has expired or was closed; read the state, and open another session"),
         /** The session has moved past this sequence, or the codec failed to write or read the reply. */
         REPLY_GONE("its reply is discarded or unreadable here; read the state");
 

@@ -124,6 +124,11 @@ public final class TypedNode<C, R> implements AutoCloseable {
         return node.openSession(timeout);
     }
 
+    /** As {@link RaftNode#closeSession}. */
+    public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
+        return node.closeSession(session, timeout);
+    }
+
     /**
      * Runs the function and returns its result. It runs between two commands, after all that were committed before
      * this call. It must change nothing, and return nothing that a later command changes. An election is waited for.

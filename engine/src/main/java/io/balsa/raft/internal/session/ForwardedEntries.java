@@ -230,10 +230,10 @@ public final class ForwardedEntries implements Rows.Table {
         return done;
     }
 
-    /** A member below the level would pass over a short header that the others apply. */
+    /** A member below the level would pass over an entry that the others apply. */
     private boolean isKnownToAll(EntryRun entries) {
-        return ((Members) configurations.newest()).level() >= Levels.SHORT_HEADERS
-            || !SessionEntry.hasShortHeader(entries.bytes(), entries.firstOffset());
+        return ((Members) configurations.newest()).level()
+            >= SessionEntry.levelOf(entries.bytes(), entries.firstOffset());
     }
 
     private void refuse(int member, SessionEntry refused) {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SessionLimits;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
 
@@ -19,6 +20,7 @@ import org.agrona.DirectBuffer;
  *  command   | 2 | origin 8 | ticket 8 | session 8 | sequence 8 | firstUnanswered 8 | command |
  *  ordered   | 3 | the same; applied only after the command before it
  *  feed      | 4 | origin 8 | ticket 8 |
+ *  close     | 8 | origin 8 | ticket 8 | session 8 |
  *
  *  short     | 5 | origin 8 | session 8 | ticket v | sequence v | sequence - firstUnanswered v | command |
  *  ordered   | 6 | the same
@@ -28,7 +30,7 @@ import org.agrona.DirectBuffer;
  * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller. In a
  * member's own session, the session stands for the origin and the sequence for the ticket. A number {@code v} has 1 to
  * 9 bytes of 7 bits, the lowest first; the top bit announces another byte. Operations 3 and 4 are written from level 5
- * on, and 5 to 7 from level 6 on.
+ * on, 5 to 7 from level 6 on, and 8 from level 8 on.
  */
 public final class SessionEntry {
     /** The length of the long header, which no short one that a member writes exceeds. */
@@ -41,6 +43,7 @@ public final class SessionEntry {
     private static final byte SHORT_COMMAND = 5;
     private static final byte SHORT_ORDERED = 6;
     private static final byte OWN_COMMAND = 7;
+    static final byte CLOSE = 8;
 
     private static final int ORIGIN = 1;
     private static final int TICKET = 9;
@@ -48,6 +51,7 @@ public final class SessionEntry {
     private static final int REPLIES = 21;
     private static final int OPEN_LENGTH = 25;
     private static final int FEED_LENGTH = 17;
+    private static final int CLOSE_LENGTH = 25;
     private static final int SESSION = 17;
     private static final int SEQUENCE = 25;
     private static final int FIRST_UNANSWERED = 33;
@@ -85,6 +89,7 @@ public final class SessionEntry {
         switch (operation) {
             case OPEN -> readRequest(OPEN_LENGTH);
             case FEED -> readRequest(FEED_LENGTH);
+            case CLOSE -> readRequest(CLOSE_LENGTH);
             case COMMAND, ORDERED -> readLongHeader();
             case SHORT_COMMAND, SHORT_ORDERED, OWN_COMMAND -> readShortHeader();
             default -> headerLength = MALFORMED;
@@ -148,6 +153,11 @@ public final class SessionEntry {
     /** Returns the entry that begins the record of skipped commands, which the feed needs. */
     public static byte[] feed(long origin, long ticket) {
         return begin(FEED_LENGTH, FEED, origin, ticket).array();
+    }
+
+    /** Returns the entry that frees a session and its replies. */
+    public static byte[] close(long origin, long ticket, long session) {
+        return begin(CLOSE_LENGTH, CLOSE, origin, ticket).putLong(session).array();
     }
 
     /** Returns a copy of a command behind room for the header, which {@link #name} fills in. */
@@ -227,9 +237,13 @@ public final class SessionEntry {
         return ByteBuffer.allocate(length).order(LITTLE_ENDIAN).put(operation).putLong(origin).putLong(ticket);
     }
 
-    /** Returns whether an entry has a header of {@link io.balsa.raft.spi.Levels#SHORT_HEADERS}. */
-    static boolean hasShortHeader(DirectBuffer buffer, int offset) {
-        return buffer.getByte(offset) >= SHORT_COMMAND;
+    /** Returns the level at which every member can read a well-formed entry. */
+    static int levelOf(DirectBuffer buffer, int offset) {
+        return switch (buffer.getByte(offset)) {
+            case CLOSE -> Levels.CLOSED_SESSIONS;
+            case SHORT_COMMAND, SHORT_ORDERED, OWN_COMMAND -> Levels.SHORT_HEADERS;
+            default -> Levels.SESSIONS; // the senders of the others wait for their level
+        };
     }
 
     /** Whether a member can have written these bytes. The other methods rely on it. */
@@ -242,7 +256,7 @@ public final class SessionEntry {
     }
 
     public boolean isCommand() {
-        return operation != OPEN && operation != FEED;
+        return operation != OPEN && operation != FEED && operation != CLOSE;
     }
 
     boolean isOrdered() {
@@ -251,6 +265,15 @@ public final class SessionEntry {
 
     boolean opens() {
         return operation == OPEN;
+    }
+
+    boolean closes() {
+        return operation == CLOSE;
+    }
+
+    /** Returns the session that this entry {@link #closes}. */
+    long closedSession() {
+        return longAt(SESSION);
     }
 
     long origin() {

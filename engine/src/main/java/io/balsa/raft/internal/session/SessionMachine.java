@@ -36,12 +36,13 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     /**
      * The outcome for the caller that an entry names, valid until the next entry is applied. Its reply is the
-     * machine's, the id of a new session, or the index behind which the feed is known.
+     * machine's, the id of a new or closed session, or the index behind which the feed is known.
      */
     public static final class Answer {
         private long origin;
         private long ticket;
         private SubmitOutcome<?> outcome;
+        private int replyBytes;
 
         private Answer set(long itsOrigin, long itsTicket, SubmitOutcome<?> itsOutcome) {
             origin = itsOrigin;
@@ -60,6 +61,11 @@ public class SessionMachine<R> implements StateMachine<R> {
 
         public SubmitOutcome<?> outcome() {
             return outcome;
+        }
+
+        /** Returns the length of the machine's reply in its encoded form, or 0 where there is none. */
+        int replyBytes() {
+            return replyBytes;
         }
     }
 
@@ -86,9 +92,9 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     public Answer apply(long index, long term, SessionEntry entry) {
         inUse = true;
+        answer.replyBytes = 0;
         if (!entry.isCommand()) {
-            return answer.set(entry.origin(), entry.ticket(), new SubmitOutcome.Applied<>(index, entry.opens()
-                ? table.open(index, entry.origin(), entry.ticket(), entry.limits()) : table.enableFeed(index)));
+            return answer.set(entry.origin(), entry.ticket(), new SubmitOutcome.Applied<>(index, serve(index, entry)));
         }
         if (entry.isOrdered()) {
             table.noteStream();
@@ -96,6 +102,15 @@ public class SessionMachine<R> implements StateMachine<R> {
         final SubmitOutcome<R> outcome = applyOnce(index, term, entry);
         table.noteForFeed(index, outcome instanceof SubmitOutcome.Applied<R> applied && applied.index() == index);
         return answer.set(entry.origin(), entry.ticket(), outcome);
+    }
+
+    private long serve(long index, SessionEntry request) {
+        if (request.closes()) {
+            table.close(request.closedSession());
+            return request.closedSession();
+        }
+        return request.opens() ? table.open(index, request.origin(), request.ticket(), request.limits())
+            : table.enableFeed(index);
     }
 
     /** {@link #hasSkipped} knows the commands behind this index. To be called between two calls of the machine. */
@@ -125,7 +140,9 @@ public class SessionMachine<R> implements StateMachine<R> {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT); // another copy may yet be applied
         }
         final R reply = machine.apply(index, term, entry.buffer(), entry.commandOffset(), entry.commandLength());
-        table.keep(session, new Replies.Reply(id.sequence(), index, reply == null ? null : encode(reply)));
+        final byte[] bytes = reply == null ? null : encode(reply);
+        answer.replyBytes = bytes == null ? 0 : bytes.length;
+        table.keep(session, new Replies.Reply(id.sequence(), index, bytes));
         return new SubmitOutcome.Applied<>(index, reply);
     }
 
@@ -141,6 +158,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         if (earlier.bytes() == SessionTable.LOST) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
+        answer.replyBytes = earlier.bytes() == null ? 0 : earlier.bytes().length;
         try {
             return new SubmitOutcome.Applied<>(earlier.index(),
                 earlier.bytes() == null ? null : codec.decode(earlier.bytes().clone()));

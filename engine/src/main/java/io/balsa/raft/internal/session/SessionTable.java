@@ -142,7 +142,7 @@ final class SessionTable {
 
     /**
      * Returns the positive id of this request's session, and opens it if needed. The id depends on the index, so a late
-     * copy of the request cannot revive a session that has expired.
+     * copy of the request cannot revive a session that has expired or is closed.
      */
     long open(long index, long origin, long ticket, SessionLimits newLimits) {
         final long opener = StateHash.of(origin, ticket);
@@ -157,6 +157,14 @@ final class SessionTable {
         add(new Session(id, opener, index, 1));
         expire();
         return id;
+    }
+
+    /** Frees a session and its replies, if it is open. */
+    void close(long id) {
+        final Session session = sessions.get(id);
+        if (session != null) {
+            remove(session);
+        }
     }
 
     /** Marks the command's session as used and discards the replies that it gives up. Null: there is no session. */

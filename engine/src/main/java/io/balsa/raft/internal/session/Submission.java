@@ -17,7 +17,7 @@ import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Levels;
 
-/** One submitted command, or one request for a session or the feed. The mutable fields belong to the loop. */
+/** One submitted command, or one request about a session or the feed. The mutable fields belong to the loop. */
 public final class Submission<T> {
     private enum Stage { WAITING, SENT, WITHDRAWN }
 
@@ -25,7 +25,7 @@ public final class Submission<T> {
     final byte operation;
     /** The command behind room for its header; null for the other requests. */
     final byte[] command;
-    /** Null where the member's own session is to name the command. */
+    /** Null where the member's own session is to name the command. A request to close uses only its session. */
     final CommandId id;
     final long timeoutNs;
     public final CompletableFuture<SubmitOutcome<T>> outcome = new CompletableFuture<>();
@@ -57,6 +57,8 @@ public final class Submission<T> {
     long backlogIndex;
     /** Whether a snapshot may cover its entry, which this member then never saw. */
     boolean mayBeInSnapshot;
+    /** The length of the encoded reply, set before the outcome is complete; 0 where there is none. */
+    int replyBytes;
     /** Its neighbours in {@link PendingSubmissions}. */
     Submission<?> earlier;
     Submission<?> later;
@@ -71,6 +73,11 @@ public final class Submission<T> {
 
     public static Submission<Long> ofSession(Duration timeout) {
         return new Submission<>(SessionEntry.OPEN, null, null, timeout);
+    }
+
+    /** Returns the request to close a session, whose reply is that session's id. */
+    public static Submission<Long> ofClose(long session, Duration timeout) {
+        return new Submission<>(SessionEntry.CLOSE, new CommandId(session, 1), null, timeout);
     }
 
     public static Submission<Long> ofFeed(Duration timeout) {
@@ -96,6 +103,7 @@ public final class Submission<T> {
         return switch (operation) {
             case SessionEntry.ORDERED -> Levels.ORDERED_COMMANDS;
             case SessionEntry.FEED -> Levels.FEED;
+            case SessionEntry.CLOSE -> Levels.CLOSED_SESSIONS;
             default -> Levels.FIRST;
         };
     }

@@ -170,6 +170,8 @@ public final class Submissions {
             queue.count(submission);
         } else if (submission.usesOwnSession()) {
             held.add(submission);
+        } else if (submission.operation == SessionEntry.CLOSE && submission.level() > leadership.get().level()) {
+            finish(submission, new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
         } else if (submission.level() > leadership.get().level()) {
             early.add(submission);
         } else {
@@ -200,6 +202,8 @@ public final class Submissions {
             submission.entry = SessionEntry.open(origin, ticket, limits);
         } else if (submission.operation == SessionEntry.FEED) {
             submission.entry = SessionEntry.feed(origin, ticket);
+        } else if (submission.operation == SessionEntry.CLOSE) {
+            submission.entry = SessionEntry.close(origin, ticket, submission.id.session());
         } else {
             name(submission, ticket);
         }
@@ -351,6 +355,7 @@ public final class Submissions {
             && unknown.cause() == SubmitOutcome.Cause.SESSION_EXPIRED) {
             expired(submission, unknown);
         } else {
+            submission.replyBytes = answer.replyBytes();
             finish(submission, answer.outcome());
         }
     }
