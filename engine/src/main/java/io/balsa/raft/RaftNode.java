@@ -247,7 +247,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /** The same without waiting; completes on a pooled thread, exceptionally where {@link #feed} throws. */
     public CompletableFuture<Feed<byte[]>> feedAsync(Feed.Position position, int maxBytes, Duration timeout) {
-        return runner.promise(agent.feed(position, maxBytes, timeout));
+        return runner.cancellable(agent.feed(position, maxBytes, timeout));
     }
 
     private <T extends @Nullable Object> SubmitOutcome<T> awaitOutcome(Submission<T> submission) {
@@ -339,7 +339,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return runner.<LookOutcome<T>>await(agent.look(function, reading), timeout, LookOutcome.TimedOut::new);
     }
 
-    /** The same without waiting; completes on a pooled thread, exceptionally with what the function threw. */
+    /**
+     * The same without waiting; completes on a pooled thread, exceptionally with what the function threw. Once the
+     * caller has cancelled this future or completed it, as by {@code orTimeout}, the function is not begun.
+     */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function) {
         return lookAsync(function, Reading.LEADER);
     }
@@ -347,7 +350,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** As {@link #look(Supplier, Reading, Duration)}, without waiting. */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function,
                                                                                     Reading reading) {
-        return runner.promise(agent.look(function, reading));
+        return runner.cancellable(agent.look(function, reading));
     }
 
     /**

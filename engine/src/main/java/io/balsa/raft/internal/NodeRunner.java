@@ -402,6 +402,13 @@ public final class NodeRunner<R extends @Nullable Object> {
         return promised;
     }
 
+    /** As {@link #promise}, for a request that is cancelled when its caller cancels the future or completes it. */
+    public <T extends @Nullable Object> CompletableFuture<T> cancellable(CompletableFuture<T> outcome) {
+        final CompletableFuture<T> promised = promise(outcome);
+        final CompletableFuture<T> unused = promised.whenComplete((value, failure) -> outcome.cancel(false));
+        return promised;
+    }
+
     /** Wakes the loop for a request and waits for its outcome. A timeout or an interrupt cancels the request. */
     public <T extends @Nullable Object> T await(CompletableFuture<T> outcome, Duration timeout, Supplier<T> otherwise) {
         wake();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,6 +32,7 @@ import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Threads;
@@ -193,6 +195,9 @@ class LookTest {
             Thread.currentThread().interrupt();
             assertEquals(new LookOutcome.TimedOut<>(), node.look(() -> begun.getAndSet(true), LONG));
             assertTrue(Thread.interrupted());
+            assertTrue(node.lookAsync(() -> begun.getAndSet(true)).cancel(false));
+            assertTrue(node.lookAsync(() -> begun.getAndSet(true)).completeExceptionally(new TimeoutException()));
+            assertThrows(RaftException.class, () -> node.read(() -> begun.getAndSet(true), Duration.ofMillis(1)));
             goOn.countDown();
             assertEquals(TOTAL, seen(node.look(bank::total, LONG)));
         }
