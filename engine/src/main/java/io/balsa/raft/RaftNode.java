@@ -79,11 +79,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             RaftNode::new);
     }
 
-    /** Proposes a command and waits until it is applied here, refused, or {@code timeout} has passed. */
+    /**
+     * Proposes a command and waits until it is applied here, refused, or {@code timeout} has passed. While the machine
+     * lags, a command that would wait for more than half of that time is refused at once, as {@code OVERLOADED}.
+     */
     public Outcome<R> propose(DirectBuffer buffer, int offset, int length, Duration timeout) {
         runner.refuseToWaitForItself("propose", "proposeAsync");
         final Waiter.ForCommit<R> waiter = new Waiter.ForCommit<>();
-        return waiter.outcome(offer(buffer, offset, length, waiter), timeout);
+        return waiter.outcome(
+            runner.parts().proposals.refuses(timeout) ? OVERLOADED : offer(buffer, offset, length, waiter), timeout);
     }
 
     /** As {@link #propose(DirectBuffer, int, int, Duration)}. */
@@ -117,7 +121,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Has a command applied exactly once, at whichever member this is called. The member passes it to the leader and
      * repeats it over lost messages and new leaders, until it is applied here or {@code timeout} has passed. Each call
-     * is a new command; a caller that repeats commands itself names them with a {@link CommandId}.
+     * is a new command; a caller that repeats commands itself names them with a {@link CommandId}. While the machine
+     * lags, a command that would wait for more than half of {@code timeout} is rejected at once, as {@code OVERLOADED}.
      *
      * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
      */

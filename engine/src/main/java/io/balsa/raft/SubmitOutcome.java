@@ -61,7 +61,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /** The time ran out while the group's level was too low, or a member lacked sessions. */
         NOT_UPGRADED("start all members with ExactlyOnce; sessions need level 2, streams and the feed level 5, closing"
             + " a session level 8: ask for Change.upgrade() or `member upgrade`"),
-        /** Too many commands or bytes are under way at this member. */
+        /** Too many commands or bytes are under way at this member, or the wait for them would be too long. */
         OVERLOADED("too much is under way; try again later"),
         /** Longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
         TOO_LARGE("it is longer than maxCommandBytes allows"),

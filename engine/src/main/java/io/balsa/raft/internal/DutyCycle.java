@@ -93,6 +93,7 @@ public final class DutyCycle {
         parts.nowNs = nowNs;
         parts.events.at(nowNs);
         parts.inbox.at(nowNs);
+        parts.backlog.look(nowNs, core.commitIndex(), parts.applier.appliedIndex());
         parts.reads.at(nowNs, parts.applier.appliedIndex());
         parts.outbox.hasApplied(parts.applier.appliedIndex());
         parts.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
@@ -109,6 +110,7 @@ public final class DutyCycle {
         keepVerdict();
         keepNaming();
         work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
+        parts.proposals.publishWait(parts.backlog.entryNs());
         if (parts.submissions != null) {
             work += parts.streams.doWork(nowNs) + parts.submissions.doWork(nowNs) + parts.forwarded.append();
         }

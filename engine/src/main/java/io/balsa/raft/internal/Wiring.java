@@ -24,6 +24,7 @@ import io.balsa.raft.internal.apply.Looks;
 import io.balsa.raft.internal.apply.MarkedState;
 import io.balsa.raft.internal.apply.TimedCall;
 import io.balsa.raft.internal.apply.TimedProposals;
+import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.CallMeters;
 import io.balsa.raft.internal.call.Callers;
 import io.balsa.raft.internal.call.Changes;
@@ -116,6 +117,7 @@ public final class Wiring<R> {
     final OffLoop offLoop;
     final Slots slots;
     final Callers callers;
+    final Backlog backlog;
     final Applier<R> applier;
     /** Null unless the state is on disk. */
     final Checkpoints checkpoints;
@@ -224,6 +226,7 @@ public final class Wiring<R> {
         // What callers ask for.
         slots = new Slots(config.maxPending());
         callers = new Callers(slots, new CallMeters(clock));
+        backlog = new Backlog(config.members().size(), config.electionTimeout().toNanos());
         Startup.requirePeers(config, members, transport);
         reads = new Reads(core, configurations, links, outbox, callers,
             config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());
@@ -247,13 +250,14 @@ public final class Wiring<R> {
         applier.answerTo(proposals);
         if (stateMachine instanceof SessionMachine<R> sessions) {
             forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages, credentials,
-                outbox, sessions::isInUse);
+                outbox, sessions::isInUse, backlog);
             outbox.greetWith(Credentials.HAS_SESSIONS);
             submissions = new Submissions(config,
                 new LeaderRoute(core, links, credentials, outbox, forwarded, this::isCaughtUp),
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),
                 callers.meters(), stages, leadership::get, new Alarm(Thread.ofPlatform().daemon()
-                    .name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory()));
+                    .name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory()),
+                backlog);
             streams = new Streams(config, submissions, leadership::get,
                 () -> looks.ask(() -> true, Reading.ANYWHERE, proposals), this::isCaughtUp);
             applier.answerTo(submissions);

@@ -442,6 +442,7 @@ class SubmitTest {
         group.restarts(3, machine(3));
         assertEquals(reply, await(group.agent(3).submit(first, COMMAND, LONG)));
         await(group.agent(1).submit(second, COMMAND, LONG)).orElseThrow();
+        group.runsFor(100); // or node 2 would still take the reply from the entry of node 3
         assertEquals(new Unknown<>(Cause.REPLY_GONE), await(group.agent(2).submit(first, COMMAND, LONG)));
         openSession();
         openSession();

@@ -1,7 +1,9 @@
 package io.balsa.raft.internal.call;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
@@ -66,6 +68,8 @@ public class Proposals<R> {
     /** Where the ring ended when commands began to be refused; negative before. */
     private volatile long refusedFrom = -1;
     private boolean drained;
+    /** How long a new command would wait for those before it; 0 while the machine keeps up. */
+    private volatile long waitNs;
 
     public Proposals(RaftConfig config, RaftCore core, RaftLog log, Reads reads, Slots slots, Callers callers,
                      Stages stages, BufferGrowth growth) {
@@ -103,6 +107,16 @@ public class Proposals<R> {
             callers.meters().rejected(Outcome.Reason.OVERLOADED);
         }
         return code;
+    }
+
+    /** Returns whether a command with this timeout would wait too long, and counts it as refused if so. */
+    public boolean refuses(Duration timeout) {
+        final long expectedNs = waitNs;
+        if (expectedNs == 0 || stopped || !Backlog.isTooLong(expectedNs, TimeUnit.NANOSECONDS.convert(timeout))) {
+            return false;
+        }
+        callers.meters().rejected(Outcome.Reason.OVERLOADED);
+        return true;
     }
 
     public int offerRead(Reading reading, ReadCompletion completion) {
@@ -164,6 +178,14 @@ public class Proposals<R> {
     /** Returns how many commands and reads were taken from the ring. */
     public int drain(int limit) {
         return rings.read(onRecord, limit);
+    }
+
+    /** Lets callers know how long they would wait, at so much for each command that is not applied yet. */
+    public void publishWait(long entryNs) {
+        final long expectedNs = (tail - head) * entryNs;
+        if (expectedNs != waitNs) {
+            waitNs = expectedNs;
+        }
     }
 
     boolean isIdle() {

@@ -9,6 +9,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.call.AppendCheck;
+import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.peer.Credentials;
 import io.balsa.raft.internal.peer.Outbox;
@@ -25,7 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Appends, as leader, the session entries of all members. An entry that finds no room or no leader here is dropped:
- * its member sends it again. Where the log lacks the memory for one, its member is told.
+ * its member sends it again. Where the log lacks the memory for one, its member is told. A copy of a command that waits
+ * in the log is dropped too, since its member takes the outcome of the original.
  */
 public final class ForwardedEntries implements Rows.Table {
     private static final int OWN = -1;
@@ -41,6 +43,8 @@ public final class ForwardedEntries implements Rows.Table {
     private final Credentials credentials;
     private final Outbox outbox;
     private final BooleanSupplier inUse;
+    private final Backlog backlog;
+    private final UnappliedCommands unapplied = new UnappliedCommands();
     private final Queue<Parcel> queue = new ArrayDeque<>();
     private final UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
     private final PartAssembly[] assemblies = new PartAssembly[Rows.MAX];
@@ -64,7 +68,8 @@ public final class ForwardedEntries implements Rows.Table {
 
     public ForwardedEntries(RaftConfig config, RaftCore core, RaftLog log, Configurations configurations, Rows rows,
                             Proposals<?> proposals, Stages stages, Credentials credentials, Outbox outbox,
-                            BooleanSupplier inUse) {
+                            BooleanSupplier inUse, Backlog backlog) {
+        this.backlog = backlog;
         this.outbox = outbox;
         this.credentials = credentials;
         this.inUse = inUse;
@@ -232,8 +237,8 @@ public final class ForwardedEntries implements Rows.Table {
 
     /** A member below the level would pass over an entry that the others apply. */
     private boolean isKnownToAll(EntryRun entries) {
-        return ((Members) configurations.newest()).level()
-            >= SessionEntry.levelOf(entries.bytes(), entries.firstOffset());
+        return ((Members) configurations.newest()).level() >= SessionEntry.levelOf(entries.bytes(),
+            entries.firstOffset());
     }
 
     private void refuse(int member, SessionEntry refused) {
@@ -248,11 +253,24 @@ public final class ForwardedEntries implements Rows.Table {
     }
 
     private void append(int member, DirectBuffer buffer, int offset, int length, long offeredNs) {
-        final long index = core.propose();
-        AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.SESSION, buffer, offset, length));
-        stages.appended(index, offeredNs);
+        if (isOriginal(reader.wrap(buffer, offset, length)) || !joinsCopies(member)) {
+            final long index = core.propose();
+            AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.SESSION, buffer, offset, length));
+            stages.appended(index, offeredNs);
+        }
         if (member != OWN) {
             core.announceCommitTo(member); // its callers would otherwise wait for the next heartbeat
         }
+    }
+
+    /** A member's own session needs no record: only that member sends its commands, and none that waits in the log. */
+    private boolean isOriginal(SessionEntry entry) {
+        return !entry.isCommand() || entry.origin() == entry.id().session()
+            || unapplied.add(entry.id(), core.lastIndex() + 1, core.currentTerm(), backlog.appliedIndex());
+    }
+
+    private boolean joinsCopies(int member) {
+        return member == OWN
+            || (rows.rowOf(member) >= 0 && credentials.speaks(rows.rowOf(member)) >= Levels.JOINED_COPIES);
     }
 }

@@ -3,13 +3,19 @@ package io.balsa.raft.internal.session;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import io.balsa.raft.CommandId;
+import org.agrona.collections.Long2ObjectHashMap;
+
 /**
  * Holds the submissions that have an entry, by rising ticket. They link each other, so adding allocates nothing.
- * Consecutive tickets lie in neighbouring buckets, where a hash would miss the cache for each.
+ * Consecutive tickets lie in neighbouring buckets, where a hash would miss the cache for each. Those that their callers
+ * have named are also found by that id.
  */
 final class PendingSubmissions {
     private static final int FIRST_BUCKETS = 16;
 
+    /** The newest submission for each hash of an id. */
+    private final Long2ObjectHashMap<Submission<?>> named = new Long2ObjectHashMap<>();
     private Submission<?>[] buckets = new Submission<?>[FIRST_BUCKETS];
     private int size;
     private Submission<?> first;
@@ -17,6 +23,23 @@ final class PendingSubmissions {
 
     boolean isEmpty() {
         return first == null;
+    }
+
+    int size() {
+        return size;
+    }
+
+    boolean hasNamed() {
+        return !named.isEmpty();
+    }
+
+    /** Returns the newest submission of the command with this id, or null. */
+    Submission<?> get(CommandId id) {
+        Submission<?> copy = named.get(UnappliedCommands.keyOf(id));
+        while (copy != null && (copy.id.session() != id.session() || copy.id.sequence() != id.sequence())) {
+            copy = copy.nextCopy;
+        }
+        return copy;
     }
 
     /** Returns the submission with this ticket, or null. */
@@ -38,6 +61,9 @@ final class PendingSubmissions {
         }
         last = submission;
         putInBucket(submission);
+        if (submission.isNamed()) {
+            submission.nextCopy = named.put(UnappliedCommands.keyOf(submission.id), submission);
+        }
         if (++size > buckets.length) { // last, so that a stop finds it even if there is no memory to grow
             buckets = new Submission<?>[2 * buckets.length];
             forEach(this::putInBucket);
@@ -66,8 +92,29 @@ final class PendingSubmissions {
         submission.nextInBucket = null;
     }
 
+    private void takeFromNamed(Submission<?> submission) {
+        final long key = UnappliedCommands.keyOf(submission.id);
+        Submission<?> newest = named.remove(key);
+        if (newest == submission) {
+            newest = submission.nextCopy;
+        } else {
+            Submission<?> before = newest;
+            while (before.nextCopy != submission) {
+                before = before.nextCopy;
+            }
+            before.nextCopy = submission.nextCopy;
+        }
+        if (newest != null) {
+            named.put(key, newest);
+        }
+        submission.nextCopy = null;
+    }
+
     void remove(Submission<?> submission) {
         takeFromBucket(submission);
+        if (submission.isNamed()) {
+            takeFromNamed(submission);
+        }
         size--;
         if (submission.earlier == null) {
             first = submission.later;

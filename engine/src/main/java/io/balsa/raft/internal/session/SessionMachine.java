@@ -43,6 +43,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         private long ticket;
         private SubmitOutcome<?> outcome;
         private int replyBytes;
+        private SessionEntry entry;
 
         private Answer set(long itsOrigin, long itsTicket, SubmitOutcome<?> itsOutcome) {
             origin = itsOrigin;
@@ -66,6 +67,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         /** Returns the length of the machine's reply in its encoded form, or 0 where there is none. */
         int replyBytes() {
             return replyBytes;
+        }
+
+        SessionEntry entry() {
+            return entry;
         }
     }
 
@@ -93,6 +98,7 @@ public class SessionMachine<R> implements StateMachine<R> {
     public Answer apply(long index, long term, SessionEntry entry) {
         inUse = true;
         answer.replyBytes = 0;
+        answer.entry = entry;
         if (!entry.isCommand()) {
             return answer.set(entry.origin(), entry.ticket(), new SubmitOutcome.Applied<>(index, serve(index, entry)));
         }

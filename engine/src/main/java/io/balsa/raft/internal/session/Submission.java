@@ -63,6 +63,8 @@ public final class Submission<T> {
     Submission<?> earlier;
     Submission<?> later;
     Submission<?> nextInBucket;
+    /** The next older one there whose id has the same hash. */
+    Submission<?> nextCopy;
 
     private Submission(byte operation, CommandId id, byte[] command, Duration timeout) {
         this.operation = operation;
@@ -108,6 +110,11 @@ public final class Submission<T> {
         };
     }
 
+    /** Whether it is a command that its caller has named, and may repeat. */
+    boolean isNamed() {
+        return command != null && id != null;
+    }
+
     boolean usesOwnSession() {
         return command != null && id == null;
     }
@@ -124,6 +131,10 @@ public final class Submission<T> {
     /** Returns whether it may be sent. From the first true on it cannot be rejected. */
     boolean claimForSending() {
         return !outcome.isDone() && stage.compareAndExchange(Stage.WAITING, Stage.SENT) != Stage.WITHDRAWN;
+    }
+
+    boolean isSent() {
+        return stage.get() == Stage.SENT;
     }
 
     /** Ends the wait, unless there is an outcome already. Any thread. */

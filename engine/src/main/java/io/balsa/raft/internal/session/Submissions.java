@@ -12,6 +12,7 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.CallMeters;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.thread.Alarm;
@@ -21,7 +22,8 @@ import org.agrona.collections.LongArrayQueue;
 /**
  * Sends this member's submissions to the leader until they are applied here. The leader sends no answer: the member
  * recognises its entries in the log, and its own state machine computes the reply. Repeating an entry is always safe,
- * so each is sent again to a new leader, and after a silence. Belongs to the loop, except where it says otherwise.
+ * so each is sent again to a new leader, and after a silence. While the machine lags, the {@link Backlog} says how many
+ * are sent, and who is refused. Belongs to the loop, except where it says otherwise.
  */
 public final class Submissions {
     private static final long NO_SESSION = 0;
@@ -33,6 +35,7 @@ public final class Submissions {
 
     private final SubmissionQueue queue;
     private final LeaderRoute route;
+    private final Backlog backlog;
     private final SessionLimits limits;
     private final Stages stages;
     private final Alarm alarm;
@@ -55,6 +58,11 @@ public final class Submissions {
     /** The request for the member's own session while it is under way, else null. */
     private Submission<Long> opening;
     private long cycleNs;
+    /** The entries whose callers have left after they were sent. They take room until that index is applied. */
+    private int abandoned;
+    private long abandonedIndex;
+    /** Whether unsent ones wait for the machine, and not for a leader. */
+    private volatile boolean isHoldingBack;
     private volatile Refusal refusal;
 
     /** Another member's refusal, as leader, of a command of so many bytes. */
@@ -68,7 +76,8 @@ public final class Submissions {
 
     /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
     public Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin, CallMeters meters,
-                       Stages stages, Supplier<Leadership> leadership, Alarm alarm) {
+                       Stages stages, Supplier<Leadership> leadership, Alarm alarm, Backlog backlog) {
+        this.backlog = backlog;
         this.alarm = alarm;
         this.leadership = leadership;
         this.stages = stages;
@@ -119,13 +128,16 @@ public final class Submissions {
         if (known.level() < submission.level()) {
             return known.hasLeader() ? route.lackOfLevel() : SubmitOutcome.Reason.NO_LEADER;
         }
-        return route.obstacle();
+        return isHoldingBack ? SubmitOutcome.Reason.OVERLOADED : route.obstacle();
     }
 
     /** Takes new submissions and sends what is due. Returns how much was done. */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
         route.look();
+        if (abandoned > 0 && backlog.appliedIndex() >= abandonedIndex) {
+            abandoned = 0;
+        }
         while (!early.isEmpty() && early.peek().level() <= leadership.get().level()) {
             begin(early.remove());
         }
@@ -134,9 +146,11 @@ public final class Submissions {
         if (pending.isEmpty()) {
             unsent.clear();
             route.dropGathered();
+            noteHoldingBack(false);
             return taken;
         }
         if (route.update()) {
+            abandoned = 0;
             unsent.clear();
             pending.forEach(submission -> {
                 submission.attempts = 0;
@@ -144,11 +158,28 @@ public final class Submissions {
             });
         }
         int sent = 0;
-        while (sent < PER_CYCLE && route.isOpen() && !unsent.isEmpty() && send(unsent.peek(), nowNs)) {
+        while (sent < PER_CYCLE && route.isOpen() && !unsent.isEmpty() && hasRoomFor(unsent.peek())
+            && send(unsent.peek(), nowNs)) {
             unsent.remove();
             sent++;
         }
+        noteHoldingBack(route.isOpen() && !unsent.isEmpty() && !hasRoomFor(unsent.peek()));
         return taken + sent + (route.hasGathered() && route.flush() ? 1 : 0);
+    }
+
+    /** An entry that was begun is finished, so that the leader can put it together. */
+    private boolean hasRoomFor(Submission<?> next) {
+        return next.sentBytes > 0 || backlog.hasRoom(sentCount());
+    }
+
+    private int sentCount() {
+        return pending.size() - unsent.size() + abandoned;
+    }
+
+    private void noteHoldingBack(boolean holdsBack) {
+        if (isHoldingBack != holdsBack) {
+            isHoldingBack = holdsBack;
+        }
     }
 
     private int take(long nowNs) {
@@ -168,6 +199,8 @@ public final class Submissions {
             queue.release(submission);
             submission.abandon(SubmitOutcome.Reason.NO_LEADER, SubmitOutcome.Cause.TIMEOUT);
             queue.count(submission);
+        } else if (wouldWaitTooLong(submission)) {
+            finish(submission, new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED));
         } else if (submission.usesOwnSession()) {
             held.add(submission);
         } else if (submission.operation == SessionEntry.CLOSE && submission.level() > leadership.get().level()) {
@@ -177,6 +210,14 @@ public final class Submissions {
         } else {
             begin(submission);
         }
+    }
+
+    /** A close frees memory. A copy of a command that is under way here adds no work, and may have an effect. */
+    private boolean wouldWaitTooLong(Submission<?> submission) {
+        return backlog.entryNs() > 0 && submission.operation != SessionEntry.CLOSE
+            && !(submission.isNamed() && pending.get(submission.id) != null)
+            && Backlog.isTooLong(backlog.waitNs(route.leaderIndex(), sentCount(), unsent.size() + held.size()),
+                submission.timeoutNs);
     }
 
     private void releaseHeld() {
@@ -196,6 +237,9 @@ public final class Submissions {
         final long ticket = ++lastTicket;
         submission.ticket = ticket;
         pending.add(submission);
+        if (submission.nextCopy != null && submission.nextCopy.isSent()) {
+            submission.claimForSending(); // the original's entry may answer it
+        }
         submission.origin = origin;
         submission.session = ownSession;
         if (submission.operation == SessionEntry.OPEN) {
@@ -253,6 +297,11 @@ public final class Submissions {
             return false;
         }
         submission.copies++;
+        if (submission.isNamed()) { // this entry may answer its copies, so none can be rejected any more
+            for (Submission<?> copy = pending.get(submission.id); copy != null; copy = copy.nextCopy) {
+                copy.claimForSending();
+            }
+        }
         return true;
     }
 
@@ -325,6 +374,10 @@ public final class Submissions {
         if (!submission.outcome.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
             return false;
         }
+        if (submission.copies > 0) {
+            abandoned++;
+            abandonedIndex = route.leaderIndex();
+        }
         queue.release(submission);
         submission.abandon(obstacle(submission), SubmitOutcome.Cause.TIMEOUT);
         queue.count(submission);
@@ -342,11 +395,21 @@ public final class Submissions {
         }
     }
 
+    /** An entry answers the submission that it names, and all copies of its command, wherever it came from. */
     private void deliver(SessionMachine.Answer answer) {
-        final Submission<?> submission = namedBy(answer.origin(), answer.ticket());
-        if (submission == null) {
-            return;
+        final Submission<?> named = namedBy(answer.origin(), answer.ticket());
+        if (named != null) {
+            deliver(named, answer);
         }
+        if (pending.hasNamed() && answer.entry().isCommand()) {
+            final CommandId id = answer.entry().id();
+            for (Submission<?> copy = pending.get(id); copy != null; copy = pending.get(id)) {
+                deliver(copy, answer);
+            }
+        }
+    }
+
+    private void deliver(Submission<?> submission, SessionMachine.Answer answer) {
         pending.remove(submission);
         if (submission == opening) {
             opening.answer(answer.outcome());

@@ -1,0 +1,110 @@
+package io.balsa.raft.internal.call;
+
+/**
+ * Measures how long an entry takes while the state machine lags behind the commits. From that follow how many entries
+ * a member keeps in the log, and how long a new one would wait. Belongs to the loop.
+ *
+ * <p>A command in the log must be applied, even if its caller has left, and every read waits for it. So the members
+ * together keep an election timeout of work there, and each keeps the rest in its own queue.
+ */
+public final class Backlog {
+    /** A caller is refused where the wait would exceed one in so many parts of its timeout. The rest is the margin. */
+    private static final int PARTS_OF_TIMEOUT = 2;
+    private static final int FIRST_WINDOW = 1024;
+    /** One command runs while the next is committed. */
+    private static final int LEAST_WINDOW = 2;
+    private static final int MOST_WINDOW = 1 << 30;
+    private static final int LAPS_IN_ELECTION_TIMEOUT = 4;
+
+    private final int members;
+    private final long shareNs;
+    private final long lapNs;
+    private long appliedIndex;
+    private long caughtUpIndex;
+    private long lapIndex;
+    private long lapStartNs;
+    private long lastLapEntryNs;
+    private long entryNs;
+    private int window = FIRST_WINDOW;
+    private boolean wasFull;
+
+    /** Begins with a machine that keeps up. */
+    public Backlog(int members, long electionTimeoutNs) {
+        this.members = members;
+        shareNs = electionTimeoutNs / members;
+        lapNs = electionTimeoutNs / LAPS_IN_ELECTION_TIMEOUT;
+    }
+
+    /** Returns whether a caller with this timeout is to be refused, in place of waiting that long. */
+    public static boolean isTooLong(long waitNs, long timeoutNs) {
+        return waitNs > 0 && waitNs > timeoutNs / PARTS_OF_TIMEOUT;
+    }
+
+    /** Notes what the last cycle has left unapplied. Called at the start of each cycle. */
+    public void look(long nowNs, long commitIndex, long applied) {
+        appliedIndex = applied;
+        if (applied >= commitIndex) {
+            onCaughtUp();
+            beginLap(nowNs);
+        } else if (applied > lapIndex && nowNs - lapStartNs >= lapNs) {
+            endLap(Math.ceilDiv(nowNs - lapStartNs, applied - lapIndex));
+            beginLap(nowNs);
+        }
+    }
+
+    /** A full window that the machine has worked off was too small, so it doubles in a round trip. */
+    private void onCaughtUp() {
+        if (wasFull && appliedIndex > caughtUpIndex) {
+            window = (int) Math.min(MOST_WINDOW, window + Math.min(window, appliedIndex - caughtUpIndex));
+            wasFull = false;
+        }
+        caughtUpIndex = appliedIndex;
+        lastLapEntryNs = 0;
+        entryNs = 0;
+    }
+
+    private void beginLap(long nowNs) {
+        lapStartNs = nowNs;
+        lapIndex = appliedIndex;
+    }
+
+    /** The quicker of two laps counts: one long call, or a pause of the process, says nothing of the other entries. */
+    private void endLap(long lapEntryNs) {
+        entryNs = Math.min(lastLapEntryNs, lapEntryNs);
+        lastLapEntryNs = lapEntryNs;
+        if (entryNs > 0) {
+            window = Math.clamp(shareNs / entryNs, LEAST_WINDOW, MOST_WINDOW);
+        }
+    }
+
+    /** Returns the applied index at the start of this cycle. */
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** Returns how long an entry takes, with the reads between entries; 0 while the machine keeps up. */
+    public long entryNs() {
+        return entryNs;
+    }
+
+    /** Returns whether a member with so many entries on their way may send another. */
+    public boolean hasRoom(int sent) {
+        if (sent < window) {
+            return true;
+        }
+        wasFull = true;
+        return false;
+    }
+
+    /**
+     * Returns how long a new entry of this member would wait, or 0 while the machine keeps up.
+     *
+     * @param sent   its entries that are on their way
+     * @param queued its entries that are still to be sent
+     */
+    public long waitNs(long leaderIndex, int sent, int queued) {
+        // What exceeds the members' windows is a replay, which gets quicker as it goes on and is no overload.
+        final double inLog = Math.max(sent, Math.min(leaderIndex - appliedIndex, (long) members * window));
+        return (long) (entryNs * (inLog + queued * Math.max(1, inLog / Math.max(sent, window))));
+    }
+}

@@ -1,0 +1,68 @@
+package io.balsa.raft.internal.call;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** One of three members with an election timeout of 300 ms. */
+class BacklogTest {
+    private static final long MS = 1_000_000;
+    private static final long FAR = 1_000_000;
+
+    private final Backlog backlog = new Backlog(3, 300 * MS);
+    private long nowNs;
+    private long applied;
+
+    private void lags(int entries, long eachNs) {
+        for (int i = 0; i < entries; i++) {
+            nowNs += eachNs;
+            backlog.look(nowNs, FAR, ++applied);
+        }
+    }
+
+    private void catchesUp(int entries) {
+        applied += entries;
+        backlog.look(++nowNs, applied, applied);
+    }
+
+    @Test
+    void aLaggingMemberKeepsItsShareOfAnElectionTimeoutInTheLog() {
+        lags(150, MS);
+        assertTrue(backlog.hasRoom(99));
+        assertFalse(backlog.hasRoom(100));
+    }
+
+    @Test
+    void oneLongCallOrPauseRefusesNobody() {
+        lags(1, 2_000 * MS);
+        assertEquals(0, backlog.waitNs(FAR, 1_000, 1_000));
+        lags(75_000, 1_000);
+        assertEquals(1_000, backlog.entryNs());
+    }
+
+    @Test
+    void aLongReplayCountsAsOneElectionTimeout() {
+        lags(150, MS);
+        assertEquals(300 * MS, backlog.waitNs(FAR, 0, 0));
+    }
+
+    @Test
+    void aQueueDrainsAtTheMembersShareOfTheMachine() {
+        lags(150, MS);
+        assertEquals(600 * MS, backlog.waitNs(applied + 100, 100, 500));
+        assertEquals(1_800 * MS, backlog.waitNs(applied + 300, 100, 500));
+    }
+
+    @Test
+    void aWindowThatTheMachineWorksOffDoubles() {
+        lags(2, 200 * MS);
+        for (int window = 2; window < 10_000; window *= 2) {
+            assertTrue(backlog.hasRoom(window - 1));
+            assertFalse(backlog.hasRoom(window));
+            catchesUp(window);
+            assertEquals(0, backlog.waitNs(FAR, window, 1_000));
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.balsa.raft.SubmitOutcome.Applied;
+import io.balsa.raft.SubmitOutcome.Cause;
+import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.SubmitOutcome.Rejected;
+import io.balsa.raft.SubmitOutcome.Unknown;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.StateMachine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** More is submitted than the machines can apply, which is ten commands in a millisecond. Node 1 leads. */
+class OverloadTest {
+    private static final int IN_A_MILLISECOND = 10;
+    private static final int ELECTION_MS = 30;
+    private static final Duration PATIENT = Duration.ofSeconds(15);
+    private static final Duration HASTY = Duration.ofMillis(100);
+    private static final SubmitOutcome<Long> OVERLOADED = new Rejected<>(Reason.OVERLOADED);
+    private static final byte[] COMMAND = {1, 2, 3};
+
+    private final Map<Integer, Ledger> ledgers = new HashMap<>();
+    private final AgentGroup group = new AgentGroup(3, 1 << 15, 64, 1 << 20, this::machine,
+        config -> config.withTimeouts(Duration.ofMillis(ELECTION_MS), Duration.ofMillis(5))
+            .withLimits(64, 1 << 20, 4 << 20, 1 << 16).withSnapshots(0, 0));
+
+    private StateMachine<Long> machine(int id) {
+        ledgers.put(id, new Ledger(0));
+        return ExactlyOnce.of(ledgers.get(id), Codec.LONG);
+    }
+
+    private void start(int levelOfNode3) {
+        for (int id = 1; id <= 3; id++) {
+            final int level = id == 3 ? levelOfNode3 : Levels.newest();
+            group.restarts(id, machine(id), storage -> storage.foundedToday().reopenedAtLevel(level));
+        }
+        group.elect(1);
+        for (int id = 1; id <= 3; id++) {
+            await(group.agent(id).submit(COMMAND, PATIENT)).orElseThrow();
+            group.appliesOneInACycle(id);
+        }
+        group.runsFor(ELECTION_MS);
+        ledgers.values().forEach(ledger -> ledger.applied.clear());
+    }
+
+    private <T> T await(CompletableFuture<T> outcome) {
+        group.runsUntil(outcome::isDone, "an outcome");
+        return outcome.join();
+    }
+
+    private List<CompletableFuture<SubmitOutcome<Long>>> burst(int id, int commands, Duration timeout) {
+        return Stream.generate(() -> group.agent(id).submit(COMMAND, timeout)).limit(commands).toList();
+    }
+
+    private long count(List<CompletableFuture<SubmitOutcome<Long>>> outcomes, Class<?> kind) {
+        return outcomes.stream().map(this::await).filter(kind::isInstance).count();
+    }
+
+    private long unapplied() {
+        final RaftStatus status = group.agent(1).status();
+        return status.lastIndex() - status.appliedIndex();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 10})
+    void theGroupKeepsItsRateAndIsFreeSoonAfterTheLoad(int times) {
+        start(Levels.newest());
+        final long term = group.agent(1).status().term();
+        final int loadMs = 1_500;
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = new ArrayList<>();
+        for (int ms = 0; ms < loadMs; ms++) {
+            outcomes.addAll(burst(1 + ms % 3, times * IN_A_MILLISECOND, HASTY));
+            group.runsFor(1);
+        }
+        assertTrue(unapplied() <= ELECTION_MS * IN_A_MILLISECOND, unapplied() + " entries wait in the log");
+        group.runsFor(HASTY.toMillis());
+
+        assertEquals(0, unapplied());
+        final long applied = count(outcomes, Applied.class);
+        assertTrue(applied >= 0.9 * loadMs * IN_A_MILLISECOND, applied + " were applied in time");
+        assertEquals(applied + count(outcomes, Unknown.class), ledgers.get(1).applied.size());
+        assertEquals(term, group.agent(1).status().term());
+    }
+
+    @Test
+    void aBurstOfPatientCallersIsAppliedWhole() {
+        start(Levels.newest());
+        final List<CompletableFuture<SubmitOutcome<Long>>> first = burst(2, 5_000, PATIENT);
+        group.runsFor(200);
+        final List<CompletableFuture<SubmitOutcome<Long>>> second = burst(2, 5_000, PATIENT);
+        final CompletableFuture<SubmitOutcome<Long>> hasty = group.agent(2).submit(COMMAND, HASTY);
+        group.runsFor(1);
+
+        assertEquals(OVERLOADED, hasty.getNow(null));
+        assertEquals(10_000, count(first, Applied.class) + count(second, Applied.class));
+    }
+
+    @Test
+    void nothingIsSentForCallersWhoseTimeIsOver() {
+        start(Levels.newest());
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = burst(2, 15_000, HASTY);
+        group.runsFor(3 * HASTY.toMillis());
+
+        assertEquals(0, unapplied());
+        assertEquals(OVERLOADED, outcomes.getLast().getNow(null));
+        assertEquals(15_000 - count(outcomes, Rejected.class), ledgers.get(1).applied.size());
+    }
+
+    @Test
+    void callersThatLeaveAtOnceCannotFillTheLog() {
+        start(Levels.newest());
+        for (int ms = 0; ms < 1_000; ms++) {
+            final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = burst(2, 100, PATIENT);
+            group.runsFor(1);
+            outcomes.forEach(outcome -> outcome.cancel(false));
+        }
+        assertTrue(unapplied() <= ELECTION_MS * IN_A_MILLISECOND, unapplied() + " entries wait in the log");
+        await(group.agent(2).submit(COMMAND, PATIENT)).orElseThrow();
+    }
+
+    @Test
+    void aProposalIsRefusedWhileItWouldWaitTooLong() {
+        start(Levels.newest());
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 2_000, 1);
+        group.runsFor(ELECTION_MS);
+        assertTrue(group.parts(1).proposals.refuses(HASTY));
+        assertFalse(group.parts(1).proposals.refuses(PATIENT));
+
+        group.runsUntil(() -> answers.committed == 2_000, "all are applied");
+        group.cycle();
+        assertFalse(group.parts(1).proposals.refuses(Duration.ZERO));
+    }
+
+    /** Returns how many entries take one command that waits behind others, and its copy at each member. */
+    private long entriesOfACommandAndItsCopies() {
+        final CommandId id = new CommandId(await(group.agent(1).openSession(PATIENT)).orElseThrow(), 1);
+        AgentGroup.offer(group.agent(1), 500, 1);
+        group.runsFor(1);
+        final long before = group.agent(1).status().lastIndex();
+        final CompletableFuture<SubmitOutcome<Long>> original = group.agent(2).submit(id, COMMAND, PATIENT);
+        group.runsFor(1);
+        final List<CompletableFuture<SubmitOutcome<Long>>> copies =
+            IntStream.rangeClosed(1, 3).mapToObj(member -> group.agent(member).submit(id, COMMAND, PATIENT)).toList();
+
+        assertEquals(new Applied<>(before + 1, before + 1), await(original));
+        group.runsFor(1);
+        copies.forEach(copy -> assertEquals(original.join(), copy.getNow(null)));
+        group.runsFor(10 * ELECTION_MS);
+        return group.agent(1).status().lastIndex() - before;
+    }
+
+    @Test
+    void copiesJoinTheOriginalThatWaitsInTheLog() {
+        start(Levels.newest());
+        assertEquals(1, entriesOfACommandAndItsCopies());
+    }
+
+    @Test
+    void anOlderMemberGetsAnEntryOfItsOwn() {
+        start(Levels.JOINED_COPIES - 1);
+        assertEquals(2, entriesOfACommandAndItsCopies());
+    }
+
+    @Test
+    void equalBytesUnderAnotherIdAreNoCopy() {
+        start(Levels.newest());
+        final long session = await(group.agent(1).openSession(PATIENT)).orElseThrow();
+        final CompletableFuture<SubmitOutcome<Long>> first =
+            group.agent(2).submit(new CommandId(session, 1, 1), COMMAND, PATIENT);
+        final CompletableFuture<SubmitOutcome<Long>> second =
+            group.agent(2).submit(new CommandId(session, 2, 1), COMMAND, PATIENT);
+
+        assertEquals(await(first).orElseThrow() + 1, await(second).orElseThrow());
+    }
+
+    @Test
+    void aCopyOfACommandThatWasSentIsNeverRejected() {
+        start(Levels.newest());
+        final CommandId id = new CommandId(await(group.agent(1).openSession(PATIENT)).orElseThrow(), 1);
+        AgentGroup.offer(group.agent(1), 5_000, 1);
+        group.runsFor(1);
+        final CompletableFuture<SubmitOutcome<Long>> original = group.agent(2).submit(id, COMMAND, PATIENT);
+        burst(2, 3_000, PATIENT);
+        group.runsFor(ELECTION_MS);
+
+        assertEquals(new Unknown<>(Cause.TIMEOUT), await(group.agent(2).submit(id, COMMAND, HASTY)));
+        await(original).orElseThrow();
+    }
+
+    @Test
+    void aNewLeaderAppendsWhatItsOwnEarlierTermHasLost() {
+        start(Levels.newest());
+        final CommandId id = new CommandId(await(group.agent(1).openSession(PATIENT)).orElseThrow(), 1);
+        group.network.cut(1, 2);
+        group.network.cut(1, 3);
+        AgentGroup.offer(group.agent(1), 100, 1);
+        assertEquals(new Unknown<>(Cause.TIMEOUT), await(group.agent(1).submit(id, COMMAND, HASTY)));
+        group.runsUntil(() -> group.agent(2).status().commitIndex() > group.agent(1).status().commitIndex(),
+            "the others go on");
+        group.network.heal();
+        group.runsFor(ELECTION_MS);
+        group.elect(1);
+
+        await(group.agent(1).submit(id, COMMAND, HASTY)).orElseThrow();
+        assertEquals(1, ledgers.get(1).applied.size());
+    }
+}
