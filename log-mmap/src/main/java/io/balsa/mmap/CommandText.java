@@ -20,6 +20,7 @@ final class CommandText {
     private static final int SHORT_COMMAND = 5;
     private static final int SHORT_ORDERED = 6;
     private static final int OWN_COMMAND = 7;
+    private static final int CLOSE = 8;
     private static final String NO_COMMAND = "no command";
 
     private static final byte EXACT_FORM = (byte) 0xE4;
@@ -42,6 +43,9 @@ final class CommandText {
         buffer.getBytes(offset, entry.array());
         try {
             final int operation = entry.get();
+            if (operation == CLOSE) {
+                return "close of " + entry.position(1 + 2 * Long.BYTES).getLong();
+            }
             final boolean isLong = operation == COMMAND || operation == ORDERED;
             final boolean isShort = operation == SHORT_COMMAND || operation == SHORT_ORDERED;
             if (!isLong && !isShort && operation != OWN_COMMAND) {

@@ -66,5 +66,7 @@ class CommandTextTest {
             }
         }
         assertEquals("no command", ofSession("04" + origin + origin));
+        assertEquals("close of 9", ofSession("08" + origin + origin + session));
+        assertEquals("no command", ofSession("08" + origin + origin));
     }
 }
