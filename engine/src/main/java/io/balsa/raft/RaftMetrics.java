@@ -17,11 +17,20 @@ import org.jspecify.annotations.NullMarked;
  * @param followers         the other members, while this node leads
  * @param clockOffsets      how the wall clocks differ, while this node leads a group that is told the time
  * @param leases            how well the lease has served while this node led
+ * @param replies           what this node keeps for repeated commands
  */
 @NullMarked
 public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                           Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
-                          List<Follower> followers, ClockOffsets clockOffsets, Leases leases) {
+                          List<Follower> followers, ClockOffsets clockOffsets, Leases leases, Replies replies) {
+    /** Makes metrics without counts of replies. */
+    public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
+                       Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
+                       List<Follower> followers, ClockOffsets clockOffsets, Leases leases) {
+        this(status, clockNs, leaderContactNs, leaderCommitIndex, elections, calls, stages, disk, followers,
+            clockOffsets, leases, Replies.NONE);
+    }
+
     /** Makes metrics without counts of leases. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
@@ -58,6 +67,18 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
      *                     had parted
      */
     public record Leases(long readsByLease, long readsByRound, long drops) {
+    }
+
+    /**
+     * Weighs the replies of sessions.
+     *
+     * @param bytes     of those that this node holds, also for a snapshot that it has yet to write
+     * @param mostBytes its {@link SessionLimits#replyBytes}
+     * @param dropped   how many it has dropped while their commands could still be repeated
+     */
+    public record Replies(long bytes, long mostBytes, long dropped) {
+        /** The counts of a node without sessions. */
+        public static final Replies NONE = new Replies(0, 0, 0);
     }
 
     /**

@@ -5,15 +5,23 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Bounds the memory of sessions. With too many sessions the one used longest ago expires, with too many replies the one
  * that has most. Once a group has had a {@link CommandStream}, abandoned sessions give way to busy ones there as well.
- * The limits travel in the entry that opens a session: those of the last opener count on all members.
+ * These two limits travel in the entry that opens a session: those of the last opener count on all members.
  *
- * @param sessions how many stay open, 1 to 1,048,576: one for each member, and one for each client with its own
- * @param replies  how many are kept in all, 1 to 16,777,216: one for each command that may still be repeated. They are
- *                 counted instead of their bytes, which may differ between versions of a program
+ * <p>Each member bounds the bytes of replies by its own limit, from its start on. Beyond it the member drops the bytes
+ * of large and old replies, and their sessions stay open. A caller that waits for a command still gets its reply; a
+ * repetition is not applied again, and ends as {@link SubmitOutcome.Cause#REPLY_GONE}.
+ *
+ * @param sessions   how many stay open, 1 to 1,048,576: one for each member, and one for each client with its own
+ * @param replies    how many are kept in all, 1 to 16,777,216: one for each command that may still be repeated
+ * @param replyBytes how many bytes of encoded replies this member keeps, on its heap, in a snapshot, and in the mark of
+ *                   a state on disk. Replies of up to 16 bytes are not weighed, and are always kept
  */
 @NullMarked
-public record SessionLimits(int sessions, int replies) {
-    /** 16,384 sessions and 262,144 replies. */
+public record SessionLimits(int sessions, int replies, long replyBytes) {
+    private static final long DEFAULT_REPLY_BYTES =
+        Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4L << 20, 256L << 20);
+
+    /** 16,384 sessions, 262,144 replies, and for their bytes a sixteenth of the heap, within 4 to 256 MiB. */
     public static final SessionLimits DEFAULT = new SessionLimits(1 << 14, 1 << 18);
 
     public SessionLimits {
@@ -21,6 +29,19 @@ public record SessionLimits(int sessions, int replies) {
             throw new IllegalArgumentException("session limits: 1 to 1048576 sessions and 1 to 16777216 replies, not "
                 + sessions + " and " + replies);
         }
+        if (replyBytes < 0) {
+            throw new IllegalArgumentException("session limits: replyBytes is at least 0, not " + replyBytes);
+        }
+    }
+
+    /** Makes limits with the default for the bytes of replies. */
+    public SessionLimits(int sessions, int replies) {
+        this(sessions, replies, DEFAULT_REPLY_BYTES);
+    }
+
+    /** Returns these limits with another bound on the bytes of replies. */
+    public SessionLimits withReplyBytes(long bytes) {
+        return new SessionLimits(sessions, replies, bytes);
     }
 
     /** Returns whether the constructor accepts these numbers. */

@@ -89,7 +89,10 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         INTERRUPTED("the caller was interrupted"),
         /** The group has no such session. An earlier attempt may have been applied; no later one will be. */
         SESSION_EXPIRED("its session has expired or was closed; read the state, and open another session"),
-        /** The session has moved past this sequence, or the codec failed to write or read the reply. */
+        /**
+         * The session has moved past this sequence, the member has dropped the reply to keep within
+         * {@link SessionLimits#replyBytes}, or the codec failed to write or read it.
+         */
         REPLY_GONE("its reply is discarded or unreadable here; read the state");
 
         private final String text;

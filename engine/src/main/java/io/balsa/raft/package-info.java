@@ -21,6 +21,9 @@
  * sixteenth of the limit still goes first
  * </table>
  *
+ * <p>The length of replies makes no session expire. Each member keeps as many of their bytes as its own
+ * {@link io.balsa.raft.SessionLimits#replyBytes} allow, and answers a repetition of the others with {@code REPLY_GONE}.
+ *
  * <h2>Streams</h2>
  * A {@code CommandStream} goes on after a command that is rejected as {@code TOO_LARGE}, {@code OVERLOADED} or
  * {@code INTERRUPTED}. It has ended, or is closed, after {@code STOPPED}, {@code NOT_UPGRADED} or

@@ -27,6 +27,9 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         if (!status.members().membership().lease().isZero()) {
             leases(metrics.leases());
         }
+        if (!metrics.replies().equals(RaftMetrics.Replies.NONE)) {
+            replies(metrics.replies());
+        }
         snapshots(status.snapshots());
         metrics.followers().forEach(this::follower);
         clocks(metrics.clockOffsets());
@@ -94,6 +97,12 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
         sink.counter("raft_lease_fallbacks_total", "Reads by lease that took a round instead.", leases.readsByRound());
         sink.counter("raft_lease_drops_total", "Leases given up because the wall clock and the monotonic clock parted.",
             leases.drops());
+    }
+
+    private void replies(RaftMetrics.Replies replies) {
+        sink.gauge("raft_replies_bytes", "Replies that are kept for repeated commands.", replies.bytes());
+        sink.gauge("raft_replies_max_bytes", "The bound on kept replies.", replies.mostBytes());
+        sink.counter("raft_replies_dropped_total", "Replies dropped for that bound.", replies.dropped());
     }
 
     private void reads(String consistency, Durations durations) {

@@ -67,6 +67,7 @@ public final class NodeReports {
             parts.stages.totals(), parts.snapshots.meters().read(parts.events.diskIsFull(), parts.log.forces()),
             List.copyOf(followers), parts.time.filter(time -> status.role() == Role.LEADER)
                 .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE),
-            parts.reads.leaseCounts());
+            parts.reads.leaseCounts(),
+            parts.sessionMachine == null ? RaftMetrics.Replies.NONE : parts.sessionMachine.replies());
     }
 }

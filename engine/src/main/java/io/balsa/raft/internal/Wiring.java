@@ -121,7 +121,8 @@ public final class Wiring<R> {
     final Applier<R> applier;
     /** Null unless the state is on disk. */
     final Checkpoints checkpoints;
-    /** All three null where the state machine has no sessions. */
+    /** All four null where the state machine has no sessions. */
+    final SessionMachine<R> sessionMachine;
     final Submissions submissions;
     final Streams streams;
     final ForwardedEntries forwarded;
@@ -249,6 +250,7 @@ public final class Wiring<R> {
             : new Proposals<>(config, core, log, reads, slots, callers, stages, growth);
         applier.answerTo(proposals);
         if (stateMachine instanceof SessionMachine<R> sessions) {
+            sessionMachine = sessions;
             forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages, credentials,
                 outbox, sessions::isInUse, backlog);
             outbox.greetWith(Credentials.HAS_SESSIONS);
@@ -263,6 +265,7 @@ public final class Wiring<R> {
             applier.answerTo(submissions);
             forwarded.tellRefusalsTo(submissions::refused);
         } else {
+            sessionMachine = null;
             forwarded = null;
             submissions = null;
             streams = null;

@@ -15,11 +15,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -39,6 +41,7 @@ class SessionMachineTest {
         + "00000001" + "0000000000000005" + "0000000000000002" + "00000008" + "0000000000000002" + LEDGER;
     private static final long DIGEST = 0x18a8a14cc6147350L;
     private static final String FEED = "04" + "0700000000000000" + "0300000000000000";
+    private static final String CLOSE = "08" + "0700000000000000" + "0400000000000000" + "63dfe535493f963d";
     private static final String SNAPSHOT_WITH_FEED = SNAPSHOT.replace("0d0a01", "0d0a02").replaceFirst(LEDGER + "$",
         "0000000000000003" + "00000001" + "0000000000000004" + "7fffffffffffffff" + LEDGER);
     private static final long DIGEST_WITH_FEED = 0x05a0060940ef8860L;
@@ -213,6 +216,48 @@ class SessionMachineTest {
         open();
         open();
         assertNotEquals(SESSION, apply(HEX.parseHex(OPEN)).orElseThrow());
+    }
+
+    @Test
+    void lateCopiesLeaveAClosedSessionClosed() throws IOException {
+        assertEquals(CLOSE, HEX.formatHex(SessionEntry.close(7, 4, SESSION)));
+        restore(SNAPSHOT);
+        index = 2;
+        assertEquals(SESSION, apply(HEX.parseHex(CLOSE)).orElseThrow());
+        assertEquals(ledger.stateHash(), machine.stateHash());
+        assertNotEquals(SESSION, apply(HEX.parseHex(OPEN)).orElseThrow());
+        assertEquals(EXPIRED, apply(HEX.parseHex(COMMAND)));
+        final long digest = machine.stateHash();
+        apply(HEX.parseHex(CLOSE));
+        assertEquals(digest, machine.stateHash());
+        assertEquals(List.of(), ledger.applied);
+    }
+
+    /** Lets the only session expire by its own replies, and returns the digest once the feed is enabled. */
+    private long digestBehindTheLastSession(int level, UnaryOperator<String> snapshot) throws IOException {
+        machine = new SessionMachine<>(new Ledger(0), Codec.LONG, SessionLimits.DEFAULT);
+        index = 0;
+        final long session = open();
+        IntStream.rangeClosed(1, 4).forEach(sequence -> command(session, sequence));
+        final String taken = snapshot.apply(written(machine.freeze()));
+        if (!taken.isEmpty()) {
+            restore(taken);
+        }
+        machine.onLevel(level);
+        apply(HEX.parseHex(FEED));
+        return machine.stateHash();
+    }
+
+    @Test
+    void aRestoreBehindTheLastSessionChangesNoDigest() throws IOException {
+        final String emptyTable = SNAPSHOT.substring(0, 50) + "00000000";
+        final UnaryOperator<String> ofAnOlderProgram = taken -> taken.replace(emptyTable, "");
+        final int before = Levels.CLOSED_SESSIONS - 1;
+        final long replayed = digestBehindTheLastSession(before, taken -> "");
+        assertEquals(replayed, digestBehindTheLastSession(before, taken -> taken));
+        assertNotEquals(replayed, digestBehindTheLastSession(before, ofAnOlderProgram), "old entries keep their hash");
+        assertEquals(digestBehindTheLastSession(Levels.CLOSED_SESSIONS, taken -> ""),
+            digestBehindTheLastSession(Levels.CLOSED_SESSIONS, ofAnOlderProgram));
     }
 
     @Test

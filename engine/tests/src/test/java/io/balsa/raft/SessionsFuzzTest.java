@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Feeds the readers of sessions: their entries, their table, and the mark of a state on disk that carries it. */
 @Tag("fuzz")
 class SessionsFuzzTest {
-    private static final SessionLimits LIMITS = new SessionLimits(2, 4);
+    private static final SessionLimits LIMITS = new SessionLimits(2, 4, 64);
     private static final StateMachine<byte[]> ECHO =
         (index, term, command, offset, length) -> length == 0 ? null : new byte[length];
     private static final Codec<byte[]> BYTES = new Codec<>() {
@@ -116,13 +116,14 @@ class SessionsFuzzTest {
         return entries;
     }
 
-    /** A command, an ordered one and one of a member's own, then a repetition of the first. */
+    /** A command, an ordered one and one of a member's own, a repetition of the first, and the session's end. */
     private static List<byte[]> withShortHeaders() {
         final List<byte[]> entries = new ArrayList<>(history(true).subList(0, 3));
         final String session = HexFormat.of().formatHex(history(true).getLast(), 17, 25);
         final String origin = "0100000000000000";
         Stream.of("05" + origin + session + "030100", "06" + origin + session + "040201" + "2a",
-            "07" + session + "ac02" + "ab02" + "2a2a", "05" + origin + session + "050100")
+            "07" + session + "ac02" + "ab02" + "2a2a", "05" + origin + session + "050100",
+            "08" + origin + "0600000000000000" + session)
             .forEach(entry -> entries.add(HexFormat.of().parseHex(entry)));
         entries.forEach(entry -> assertTrue(entry(entry).isWellFormed()));
         return entries;

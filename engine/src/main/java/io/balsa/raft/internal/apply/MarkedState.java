@@ -103,7 +103,8 @@ public final class MarkedState {
                 "commit the date with the data");
         }
         // After kill -9 the mark may be in the page cache alone, and the log is about to rely on it.
-        disk.checkpoint(mark.encode()).run();
+        disk.checkpoint(new StateMark(mark.clusterId(), mark.nodeId(), mark.storeId(), mark.index(), mark.term(),
+            mark.stateHash(), mark.time(), mark.date(), mark.members(), writeSessions()).encode()).run();
     }
 
     /** A rebuild never clears such a state: a changed program would meet this at every member, and lose them all. */
@@ -121,14 +122,19 @@ public final class MarkedState {
         }
     }
 
-    /** Commits the state after this entry with its mark. */
-    OnDisk.Force checkpoint(long index, long term, int level, Optional<Membership.Entry> members) throws IOException {
+    /** Returns the table with the replies that this member keeps, which may be fewer than a mark has brought. */
+    private UnsafeBuffer writeSessions() throws IOException {
         final ByteArrayOutputStream table = new ByteArrayOutputStream();
         if (machine instanceof SessionMachine<?> sessions) {
             sessions.writeSessions(table);
         }
+        return new UnsafeBuffer(table.toByteArray());
+    }
+
+    /** Commits the state after this entry with its mark. */
+    OnDisk.Force checkpoint(long index, long term, int level, Optional<Membership.Entry> members) throws IOException {
         return disk.checkpoint(new StateMark(owner.clusterId(), owner.nodeId(), owner.storeId(), index, term,
-            digests.stored(level), time(), date(), members, new UnsafeBuffer(table.toByteArray())).encode());
+            digests.stored(level), time(), date(), members, writeSessions()).encode());
     }
 
     void clear() throws IOException {

@@ -14,10 +14,6 @@ final class Replies {
     private int first;
     private int end;
 
-    /** The reply to the command that was applied at {@code index}; {@code bytes} is null where the reply was. */
-    record Reply(long sequence, long index, byte[] bytes) {
-    }
-
     int size() {
         return end - first;
     }
@@ -25,7 +21,7 @@ final class Replies {
     /** Returns the reply with this sequence, or null. */
     Reply get(long sequence) {
         final int place = placeOf(sequence);
-        return place < end && slots[place].sequence == sequence ? slots[place] : null;
+        return place < end && slots[place].sequence() == sequence ? slots[place] : null;
     }
 
     /** Adds a reply whose sequence is new. */
@@ -33,7 +29,7 @@ final class Replies {
         if (end == slots.length) {
             resize();
         }
-        final int place = placeOf(reply.sequence);
+        final int place = placeOf(reply.sequence());
         if (place < end) {
             System.arraycopy(slots, place, slots, place + 1, end - place);
         }
@@ -43,7 +39,7 @@ final class Replies {
 
     /** Removes and returns the first reply if its sequence is at most this one; otherwise returns null. */
     Reply pollUpTo(long sequence) {
-        if (first == end || slots[first].sequence > sequence) {
+        if (first == end || slots[first].sequence() > sequence) {
             return null;
         }
         final Reply reply = slots[first];
@@ -72,14 +68,14 @@ final class Replies {
 
     /** Returns the first place whose sequence is at least this one, or {@link #end}. */
     private int placeOf(long sequence) {
-        if (first == end || slots[end - 1].sequence < sequence) {
+        if (first == end || slots[end - 1].sequence() < sequence) {
             return end;
         }
         int low = first;
         int high = end - 1;
         while (low < high) {
             final int middle = (low + high) >>> 1;
-            if (slots[middle].sequence < sequence) {
+            if (slots[middle].sequence() < sequence) {
                 low = middle + 1;
             } else {
                 high = middle;

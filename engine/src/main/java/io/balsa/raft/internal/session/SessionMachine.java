@@ -11,9 +11,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 import io.balsa.raft.CommandId;
+import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
@@ -21,8 +23,8 @@ import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
 /**
- * Applies the command of a session to the program's state machine unless it was applied before. While sessions are
- * open, a snapshot is {@link #MARK}, the {@link SessionTable} and the machine's state; otherwise that state alone.
+ * Applies the command of a session to the program's state machine unless it was applied before. A snapshot is
+ * {@link #MARK}, the {@link SessionTable} and the machine's state; while the table is as new, that state alone.
  */
 public class SessionMachine<R> implements StateMachine<R> {
     private static final byte[] MARK = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
@@ -31,7 +33,9 @@ public class SessionMachine<R> implements StateMachine<R> {
     private final Codec<R> codec;
     private final SessionLimits limits;
     private final Answer answer = new Answer();
-    private SessionTable table = new SessionTable();
+    private final ReplyBudget budget;
+    private SessionTable table;
+    private int level = Levels.FIRST;
     private volatile boolean inUse;
 
     /**
@@ -78,6 +82,13 @@ public class SessionMachine<R> implements StateMachine<R> {
         this.machine = Objects.requireNonNull(machine, "machine");
         this.codec = Objects.requireNonNull(codec, "replies");
         this.limits = Objects.requireNonNull(limits, "limits");
+        budget = new ReplyBudget(limits.replyBytes());
+        table = new SessionTable(budget);
+    }
+
+    /** Returns what this member keeps of replies, and has dropped. Any thread. */
+    public RaftMetrics.Replies replies() {
+        return budget.read();
     }
 
     /** The limits that this member asks for when it opens a session. */
@@ -99,15 +110,21 @@ public class SessionMachine<R> implements StateMachine<R> {
         inUse = true;
         answer.replyBytes = 0;
         answer.entry = entry;
-        if (!entry.isCommand()) {
-            return answer.set(entry.origin(), entry.ticket(), new SubmitOutcome.Applied<>(index, serve(index, entry)));
+        final SubmitOutcome<?> outcome = entry.isCommand() ? applyCommand(index, term, entry)
+            : new SubmitOutcome.Applied<>(index, serve(index, entry));
+        if (level >= Levels.CLOSED_SESSIONS) {
+            table.forgetUnusedLimits();
         }
+        return answer.set(entry.origin(), entry.ticket(), outcome);
+    }
+
+    private SubmitOutcome<R> applyCommand(long index, long term, SessionEntry entry) {
         if (entry.isOrdered()) {
             table.noteStream();
         }
         final SubmitOutcome<R> outcome = applyOnce(index, term, entry);
         table.noteForFeed(index, outcome instanceof SubmitOutcome.Applied<R> applied && applied.index() == index);
-        return answer.set(entry.origin(), entry.ticket(), outcome);
+        return outcome;
     }
 
     private long serve(long index, SessionEntry request) {
@@ -138,7 +155,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         if (id.sequence() < session.firstUnanswered()) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
-        final Replies.Reply earlier = session.reply(id.sequence());
+        final Reply earlier = session.reply(id.sequence());
         if (earlier != null) {
             return repeat(earlier);
         }
@@ -148,7 +165,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         final R reply = machine.apply(index, term, entry.buffer(), entry.commandOffset(), entry.commandLength());
         final byte[] bytes = reply == null ? null : encode(reply);
         answer.replyBytes = bytes == null ? 0 : bytes.length;
-        table.keep(session, new Replies.Reply(id.sequence(), index, bytes));
+        table.keep(session, new Reply(id.sequence(), index, bytes));
         return new SubmitOutcome.Applied<>(index, reply);
     }
 
@@ -156,12 +173,12 @@ public class SessionMachine<R> implements StateMachine<R> {
         try {
             return codec.encode(reply);
         } catch (RuntimeException unwritable) { // the state is sound, and only a repetition needs the bytes
-            return SessionTable.LOST;
+            return Reply.LOST;
         }
     }
 
-    private SubmitOutcome<R> repeat(Replies.Reply earlier) {
-        if (earlier.bytes() == SessionTable.LOST) {
+    private SubmitOutcome<R> repeat(Reply earlier) {
+        if (earlier.bytes() == Reply.LOST) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
         answer.replyBytes = earlier.bytes() == null ? 0 : earlier.bytes().length;
@@ -195,8 +212,9 @@ public class SessionMachine<R> implements StateMachine<R> {
     }
 
     @Override
-    public void onLevel(int level) {
-        machine.onLevel(level);
+    public void onLevel(int newLevel) {
+        level = newLevel;
+        machine.onLevel(newLevel);
     }
 
     @Override
@@ -206,18 +224,22 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     @Override
     public Optional<View> freeze() {
-        final boolean hasSessions = !table.isEmpty();
+        final boolean hasSessions = !table.isAsNew();
         final View sessions = table.freeze();
         final View header = out -> {
             out.write(MARK);
             sessions.writeTo(out);
         };
-        return machine.freeze().map(state -> new WithSessions(header, hasSessions, state));
+        final Optional<View> frozen = machine.freeze();
+        if (frozen.isPresent()) {
+            budget.onFrozen();
+        }
+        return frozen.map(state -> new WithSessions(header, hasSessions, state, budget));
     }
 
     /** Writes the sessions alone, as they begin a snapshot. */
     public void writeSessions(OutputStream out) throws IOException {
-        if (!table.isEmpty()) {
+        if (!table.isAsNew()) {
             out.write(MARK);
             table.freeze().writeTo(out);
         }
@@ -228,7 +250,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.onDisk();
     }
 
-    private record WithSessions(View header, boolean hasSessions, View state) implements View {
+    private record WithSessions(View header, boolean hasSessions, View state, ReplyBudget budget) implements View {
         @Override
         public void writeTo(OutputStream out) throws IOException {
             if (hasSessions) {
@@ -248,6 +270,7 @@ public class SessionMachine<R> implements StateMachine<R> {
 
         @Override
         public void release() {
+            budget.onReleased();
             state.release();
         }
     }
@@ -266,10 +289,11 @@ public class SessionMachine<R> implements StateMachine<R> {
     public InputStream restoreSessions(InputStream state) throws IOException {
         final PushbackInputStream in = new PushbackInputStream(state, MARK.length);
         final byte[] first = in.readNBytes(MARK.length);
+        budget.clear(); // first, so that the old replies and the new ones share the bound
+        table = new SessionTable(budget);
         if (Arrays.equals(first, MARK)) {
-            table = SessionTable.read(new DataInputStream(in));
+            table = SessionTable.read(new DataInputStream(in), budget);
         } else {
-            table = new SessionTable();
             in.unread(first);
         }
         inUse = inUse || !table.isEmpty();

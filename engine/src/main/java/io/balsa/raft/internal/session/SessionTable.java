@@ -14,12 +14,12 @@ import java.util.Map;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SessionLimits;
-import io.balsa.raft.internal.session.Replies.Reply;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * Holds the open sessions and their replies. Every change follows from the log alone. A snapshot has, big endian:
+ * Holds the open sessions and their replies. Every change follows from the log alone, except that the
+ * {@link ReplyBudget} drops the bytes of replies. A snapshot has, big endian:
  *
  * <pre>
  *  | version 1 | limit of sessions 4 | limit of replies 4 | count 4 | sessions, least recently used first |
@@ -29,14 +29,12 @@ import io.balsa.raft.spi.StateMachine;
  *
  * Once the feed is enabled the version is 1 higher, and the {@link SkippedCommands} follow the sessions. From the first
  * ordered command on it is 2 higher, and sessions expire by the rule of {@link #nextToExpire} for streams.
- * The digest leaves out the bytes of replies: a newer version of a program may encode more in them.
+ * The digest leaves out the bytes of replies: a newer version of a program may encode more in them, and each
+ * member keeps as many as it has room for.
  *
  * <p>A freeze copies one array of references. A session that a freeze has seen stays as it is: its next use copies it.
  */
 final class SessionTable {
-    /** In place of the bytes of a reply that could not be encoded; compared by identity. */
-    static final byte[] LOST = new byte[0];
-
     private static final int VERSION = 1;
     private static final int WITH_FEED = 1;
     private static final int WITH_STREAMS = 2;
@@ -48,6 +46,7 @@ final class SessionTable {
     private static final int NULL = -1;
     private static final int LOST_LENGTH = -2;
 
+    private final ReplyBudget budget;
     /** Least recently used first: {@code get} counts as a use. */
     private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Long, Long> idByOpener = new HashMap<>();
@@ -110,8 +109,26 @@ final class SessionTable {
         }
     }
 
+    SessionTable(ReplyBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Whether the digest of the state leaves this table out. */
     boolean isEmpty() {
         return sessions.isEmpty() && skipped == null && !hasStreams;
+    }
+
+    /** Whether a snapshot can leave this table out. The limits of an empty one may enter the digest later. */
+    boolean isAsNew() {
+        return isEmpty() && limits.sessions() == SessionLimits.DEFAULT.sessions()
+            && limits.replies() == SessionLimits.DEFAULT.replies();
+    }
+
+    /** Forgets the limits while there is no session: members that restored an older program's snapshot lack them. */
+    void forgetUnusedLimits() {
+        if (sessions.isEmpty()) {
+            limits = SessionLimits.DEFAULT;
+        }
     }
 
     /** Notes an ordered command, which only a group of level 5 writes. */
@@ -199,6 +216,7 @@ final class SessionTable {
         session.replies.add(reply);
         sum += session.digest(reply);
         replyCount++;
+        budget.add(reply);
         expire();
     }
 
@@ -243,6 +261,7 @@ final class SessionTable {
         sum -= session.digest();
         for (final Reply reply : session.replies.asList()) {
             sum -= session.digest(reply);
+            budget.remove(reply);
         }
         replyCount -= session.replies.size();
         final Session last = packed.getLast();
@@ -255,6 +274,7 @@ final class SessionTable {
         for (Reply reply = session.replies.pollUpTo(last); reply != null; reply = session.replies.pollUpTo(last)) {
             sum -= session.digest(reply);
             replyCount--;
+            budget.remove(reply);
         }
     }
 
@@ -298,20 +318,21 @@ final class SessionTable {
             final byte[] bytes = reply.bytes();
             out.writeLong(reply.sequence());
             out.writeLong(reply.index());
-            out.writeInt(bytes == null ? NULL : bytes == LOST ? LOST_LENGTH : bytes.length);
+            out.writeInt(bytes == null ? NULL : bytes == Reply.LOST ? LOST_LENGTH : bytes.length);
             if (bytes != null) {
                 out.write(bytes);
             }
         }
     }
 
-    static SessionTable read(DataInputStream in) throws IOException {
+    /** Reads a table, of whose replies no more than the budget and one other are in memory at any time. */
+    static SessionTable read(DataInputStream in, ReplyBudget budget) throws IOException {
         final int version = in.readUnsignedByte();
         if (version < VERSION || version > NEWEST_VERSION) {
             throw new IOException("its sessions are of version " + version + ", this program reads " + VERSION + " to "
                 + NEWEST_VERSION);
         }
-        final SessionTable table = new SessionTable();
+        final SessionTable table = new SessionTable(budget);
         table.limits = readLimits(in);
         for (int sessionsLeft = in.readInt(); sessionsLeft > 0; sessionsLeft--) {
             final Session session = new Session(in.readLong(), in.readLong(), in.readLong(), in.readLong());
@@ -350,7 +371,7 @@ final class SessionTable {
             return null;
         }
         if (length == LOST_LENGTH) {
-            return LOST;
+            return Reply.LOST;
         }
         require(length >= 0, "a reply of negative length");
         final byte[] bytes = in.readNBytes(length);

@@ -16,6 +16,18 @@
  * <p>The leader tells a follower whose callers wait of the commit at once, with its next entries or in an empty
  * AppendEntries behind them.
  *
+ * <h2>The end of a session</h2>
+ * A session's id follows from the index of the entry that opened it, so a closed or expired session stays so. A late
+ * copy of its opening makes an empty session under another id, which no caller learns: it takes no command, and expires
+ * as that of a caller who has timed out does. A member that stops in order asks once to close its own session while it
+ * follows, and waits for no answer. A leader's entry would delay its hand-over.
+ *
+ * <h2>The bytes of replies</h2>
+ * Which commands were applied is replicated; the bytes of their replies are each member's own matter.
+ * {@code ReplyBudget} bounds them at every level, also in a replay and while a snapshot or a mark is read. A view
+ * shares its replies with the table, and writes a dropped one as lost. So members that have dropped replies may write
+ * different snapshots of one state, with the same state hash; a transfer then starts anew under a new leader.
+ *
  * <h2>Streams</h2>
  * An ordered command is applied only if it is its session's first unanswered one, or the reply before it is stored.
  * Otherwise it has no effect, and the stream goes back to its first unanswered command: alone and after a pause, with

@@ -26,8 +26,8 @@ class FrozenSessionsTest {
     @Test
     void aViewKeepsItsBytesAndARestoredTableGoesOnAlike() throws IOException {
         final SplittableRandom random = new SplittableRandom(1);
-        final SessionTable table = new SessionTable();
-        SessionTable restored = new SessionTable();
+        final SessionTable table = new SessionTable(new ReplyBudget(0));
+        SessionTable restored = new SessionTable(new ReplyBudget(0));
         final List<Long> ids = new ArrayList<>();
         final List<Frozen> views = new ArrayList<>();
         for (int index = 1; index <= 3_000; index++) {
@@ -45,7 +45,8 @@ class FrozenSessionsTest {
                 final StateMachine.View view = table.freeze();
                 views.add(new Frozen(view, bytesOf(view)));
                 assertArrayEquals(views.getLast().bytes(), bytesOf(restored.freeze()));
-                restored = SessionTable.read(new DataInputStream(new ByteArrayInputStream(views.getLast().bytes())));
+                restored = SessionTable.read(new DataInputStream(new ByteArrayInputStream(views.getLast().bytes())),
+                    new ReplyBudget(0));
             }
         }
         for (final Frozen frozen : views) {
@@ -56,7 +57,7 @@ class FrozenSessionsTest {
     private static void answer(SessionTable table, CommandId id, int index) {
         final SessionTable.Session session = table.use(id, index);
         if (session != null) {
-            table.keep(session, new Replies.Reply(id.sequence(), index, new byte[] {(byte) index}));
+            table.keep(session, new Reply(id.sequence(), index, new byte[] {(byte) index}));
         }
     }
 

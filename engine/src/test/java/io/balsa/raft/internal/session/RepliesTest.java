@@ -9,7 +9,6 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 
-import io.balsa.raft.internal.session.Replies.Reply;
 import org.junit.jupiter.api.Test;
 
 class RepliesTest {

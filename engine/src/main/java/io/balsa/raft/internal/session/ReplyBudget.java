@@ -1,0 +1,163 @@
+package io.balsa.raft.internal.session;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.balsa.raft.RaftMetrics;
+
+/**
+ * Bounds the bytes of the replies that one member keeps, in its table and in frozen views of it. It drops bytes only,
+ * so the replicated state and its digest do not depend on it.
+ *
+ * <p>Replies that only a view holds go first. Of the others, the one with the greatest product of length and age goes:
+ * a busy client gives up its replies early, so old ones are most likely abandoned. Replies whose lengths have the same
+ * highest bit share a ring, in the order of arrival, and only the oldest of each ring is considered.
+ *
+ * <p>Belongs to the thread that calls the machine, except where it says otherwise.
+ */
+final class ReplyBudget {
+    /** Replies up to this length are bounded by their number alone, since their bookkeeping outweighs them. */
+    private static final int FREE_BYTES = 16;
+
+    private final long mostBytes;
+    /** The ends of each ring: {@code newer} is its oldest reply. */
+    private final Reply[] rings = new Reply[Integer.SIZE];
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private long newestIndex;
+    /** No view holds a reply behind this index. */
+    private long frozenIndex;
+    private int views;
+    /** Null while there is no view. */
+    private volatile Leftovers leftovers;
+
+    /** The replies that have left the table while a view may hold them. */
+    private static final class Leftovers {
+        private final Queue<Reply> replies = new ArrayDeque<>();
+        private final AtomicLong bytes = new AtomicLong();
+
+        void add(Reply reply) {
+            replies.add(reply);
+            bytes.addAndGet(reply.bytes().length);
+        }
+
+        void dropOne() {
+            final Reply reply = replies.remove();
+            bytes.addAndGet(-reply.bytes().length);
+            reply.dropBytes();
+        }
+    }
+
+    ReplyBudget(long mostBytes) {
+        this.mostBytes = mostBytes;
+        for (int ring = 0; ring < rings.length; ring++) {
+            final Reply ends = new Reply(0, 0, null);
+            ends.older = ends;
+            ends.newer = ends;
+            rings[ring] = ends;
+        }
+    }
+
+    /** Weighs a reply that has entered the table, and drops what exceeds the bound, which may be this reply. */
+    void add(Reply reply) {
+        final int length = reply.bytes() == null ? 0 : reply.bytes().length;
+        if (length <= FREE_BYTES) {
+            return;
+        }
+        if (length > mostBytes) {
+            drop(reply);
+            return;
+        }
+        newestIndex = Math.max(newestIndex, reply.index());
+        final Reply ends = rings[Integer.numberOfLeadingZeros(length)];
+        reply.older = ends.older;
+        reply.newer = ends;
+        ends.older.newer = reply;
+        ends.older = reply;
+        bytes.setRelease(bytes.getPlain() + length);
+        makeRoom();
+    }
+
+    private void makeRoom() {
+        final Leftovers ofViews = leftovers;
+        while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > mostBytes) {
+            ofViews.dropOne();
+        }
+        while (bytes.getPlain() > mostBytes) {
+            final Reply reply = nextToDrop();
+            unlink(reply);
+            drop(reply);
+        }
+    }
+
+    private Reply nextToDrop() {
+        Reply chosen = null;
+        for (final Reply ends : rings) {
+            if (ends.newer != ends && (chosen == null || burden(ends.newer) > burden(chosen))) {
+                chosen = ends.newer;
+            }
+        }
+        return chosen;
+    }
+
+    private double burden(Reply reply) {
+        return reply.bytes().length * (1.0 + (newestIndex - reply.index()));
+    }
+
+    private void drop(Reply reply) {
+        reply.dropBytes();
+        dropped.setRelease(dropped.getPlain() + 1);
+    }
+
+    /** Notes that a reply has left the table. */
+    void remove(Reply reply) {
+        if (reply.newer == null) {
+            return;
+        }
+        unlink(reply);
+        final Leftovers ofViews = leftovers;
+        if (ofViews != null && reply.index() <= frozenIndex) {
+            ofViews.add(reply);
+        }
+    }
+
+    /** Notes that all replies have left the table. */
+    void clear() {
+        for (final Reply ends : rings) {
+            while (ends.newer != ends) {
+                remove(ends.newer);
+            }
+        }
+    }
+
+    private void unlink(Reply reply) {
+        reply.older.newer = reply.newer;
+        reply.newer.older = reply.older;
+        reply.older = null;
+        reply.newer = null;
+        bytes.setRelease(bytes.getPlain() - reply.bytes().length);
+    }
+
+    /** Notes a view that holds the replies of the table until {@link #onReleased}. */
+    synchronized void onFrozen() {
+        frozenIndex = newestIndex;
+        if (views++ == 0) {
+            leftovers = new Leftovers();
+        }
+    }
+
+    /** Notes the end of a view. Any thread. */
+    synchronized void onReleased() {
+        if (--views == 0) {
+            leftovers = null;
+        }
+    }
+
+    /** Returns the counts. Any thread. */
+    RaftMetrics.Replies read() {
+        final Leftovers ofViews = leftovers;
+        final long all = bytes.get() + (ofViews == null ? 0 : ofViews.bytes.get());
+        return new RaftMetrics.Replies(all, mostBytes, dropped.get());
+    }
+}
