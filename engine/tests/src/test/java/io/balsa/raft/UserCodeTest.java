@@ -237,7 +237,8 @@ class UserCodeTest {
         start();
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), propose());
         final String why = failure();
-        assertTrue(why.startsWith("the state machine threw at entry 2 of term 1 (" + thrown.getClass().getName()), why);
+        final String event = thrown instanceof OutOfMemoryError ? "memory ran out" : "the state machine threw";
+        assertTrue(why.startsWith(event + " at entry 2 of term 1 (" + thrown.getClass().getName()), why);
         assertTrue(why.endsWith((thrown instanceof OutOfMemoryError ? "give it more heap (-Xmx)"
             : "fix the state machine") + " and start it again"), why);
         assertFalse(why.contains("\n"), why);

@@ -317,9 +317,10 @@ public final class Applier<R> {
 
     private void finishApply() {
         if (call.failure != null) {
-            final String cure = call.failure instanceof OutOfMemoryError ? "give it more heap (-Xmx)"
-                : "fix the state machine";
-            throw new RaftException("the state machine threw at entry " + call.index + " of term " + call.term + " ("
+            final boolean lacksMemory = call.failure instanceof OutOfMemoryError; // any thread may have taken it
+            final String cure = lacksMemory ? "give it more heap (-Xmx)" : "fix the state machine";
+            final String event = lacksMemory ? "memory ran out" : "the state machine threw";
+            throw new RaftException(event + " at entry " + call.index + " of term " + call.term + " ("
                 + Stop.oneLine(call.failure) + "): this node stops there, since skipping an entry would make it"
                 + " diverge; " + (call.failedCommand.isEmpty() ? "" : "the command is " + call.failedCommand + "; ")
                 + cure + " and start it again", call.failure);
