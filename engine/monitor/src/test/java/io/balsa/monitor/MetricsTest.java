@@ -22,10 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
+import io.balsa.raft.SessionLimits;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -126,6 +129,23 @@ class MetricsTest {
             final Map<String, Double> own = series(text.toString());
             assertEquals(1, own.get("raft_lease_reads_total") + own.get("raft_lease_fallbacks_total"));
             assertTrue(own.containsKey("raft_lease_drops_total"));
+        }
+    }
+
+    @Test
+    void aGroupWithSessionsWeighsItsReplies() {
+        final StateMachine<Long> echo = (index, term, command, offset, length) -> (long) length;
+        final Codec<Long> padded = Codec.of(length -> new byte[length.intValue()], bytes -> (long) bytes.length);
+        final SessionLimits limits = SessionLimits.DEFAULT.withReplyBytes(100);
+        try (Watched one = Watched.alone(dir, ExactlyOnce.of(echo, padded, limits), true).ready()) {
+            one.node().submit(new byte[101], PATIENCE).orElseThrow();
+            one.node().submit(new byte[60], PATIENCE).orElseThrow();
+            one.monitor().refresh();
+            final PrometheusText text = new PrometheusText();
+            one.monitor().collect(text);
+            final Map<String, Double> own = series(text.toString());
+            assertEquals(List.of(60.0, 100.0, 1.0), List.of(own.get("raft_replies_bytes"),
+                own.get("raft_replies_max_bytes"), own.get("raft_replies_dropped_total")));
         }
     }
 

@@ -46,6 +46,9 @@ public final class Drain {
             && (submissions == null || (submissions.size() == 0 && streams.haveEnded())) && changes.areSettled()) {
             over.complete(true);
         }
+        if (begun && over.isDone() && submissions != null) {
+            submissions.closeOwnSession();
+        }
     }
 
     void stop() {

@@ -2,9 +2,11 @@ package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,11 +21,13 @@ class CloseSessionTest {
     private static final byte[] COMMAND = {1, 2, 3};
 
     private final Map<Integer, StateMachine<Long>> machines = new HashMap<>();
+    private final Map<Integer, Ledger> ledgers = new HashMap<>();
     private final AgentGroup group =
         new AgentGroup(3, 256, 32 << 10, 1 << 20, this::machine, config -> config.withSnapshots(0, 0));
 
     private StateMachine<Long> machine(int id) {
-        machines.put(id, ExactlyOnce.of(new Ledger(0), Codec.LONG, new SessionLimits(2, 100)));
+        ledgers.put(id, new Ledger(0));
+        machines.put(id, ExactlyOnce.of(ledgers.get(id), Codec.LONG, new SessionLimits(2, 100)));
         return machines.get(id);
     }
 
@@ -63,6 +67,38 @@ class CloseSessionTest {
         command(kept, 1).orElseThrow();
         group.runsFor(200);
         assertEquals(1, machines.values().stream().map(StateMachine::stateHash).distinct().count());
+    }
+
+    @Test
+    void aCloseIsNoCopyOfTheFirstCommandAndTheFeedPassesOverIt() {
+        foundAt(Levels.CLOSED_SESSIONS);
+        final long known = await(group.agent(1).enableFeed(LONG)).orElseThrow();
+        final long session = open();
+        final CompletableFuture<SubmitOutcome<Long>> first =
+            group.agent(2).submit(new CommandId(session, 1), COMMAND, LONG);
+        assertEquals(session, await(group.agent(2).closeSession(session, LONG)).orElseThrow());
+        command(session, 2);
+        final Feed<byte[]> feed = await(group.agent(2).feed(Feed.Position.after(known), 1 << 10, LONG));
+        assertEquals(List.of(((SubmitOutcome.Applied<Long>) first.join()).index()),
+            ((Feed.Batch<byte[]>) feed).entries().stream().map(Feed.Entry::index).toList());
+    }
+
+    @Test
+    void aFollowerThatStopsClosesItsOwnSessionWithoutWaitingAndALeaderDoesNot() {
+        foundAt(Levels.CLOSED_SESSIONS);
+        await(group.agent(2).submit(COMMAND, LONG)).orElseThrow();
+        final CompletableFuture<Boolean> drained = group.parts(2).drain.begin();
+        group.cycle();
+        assertTrue(drained.isDone());
+        group.agent(2).close();
+        group.runsFor(200);
+        assertEquals(ledgers.get(1).stateHash(), machines.get(1).stateHash(), "no session is left");
+
+        await(group.agent(1).submit(COMMAND, LONG)).orElseThrow();
+        final long lastIndex = group.log(1).lastIndex();
+        await(group.parts(1).drain.begin());
+        group.runsFor(10);
+        assertEquals(lastIndex, group.log(1).lastIndex());
     }
 
     @Test

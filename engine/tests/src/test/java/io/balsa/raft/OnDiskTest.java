@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 
 import io.balsa.raft.DiskCounter.Commit;
 import io.balsa.raft.DiskCounter.Database;
+import io.balsa.raft.internal.NodeReports;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -195,6 +196,28 @@ class OnDiskTest {
         assertEquals(List.of(1L, 0), List.of(counter(1).count, counter(1).applied));
         wrapper = machine -> machine;
         assertRefusal("has sessions and this state machine has none", MemoryStorage::reopened);
+    }
+
+    @Test
+    void aMarkWithMoreRepliesThanTheMemberKeepsShrinksAtTheStart() {
+        final Codec<Long> padded = Codec.of(count -> new byte[10_000], bytes -> 0L);
+        wrapper = machine -> ExactlyOnce.of(machine, padded);
+        group = new AgentGroup(1, 1024, 256, 64 << 10, this::machine);
+        group.restarts(1, machine(1), MemoryStorage::foundedToday);
+        group.elect(1);
+        final long session = done(group.agent(1).openSession(PATIENCE)).orElseThrow();
+        for (int sequence = 1; sequence <= 10; sequence++) {
+            done(group.agent(1).submit(new CommandId(session, sequence, 1), new byte[8], PATIENCE)).orElseThrow();
+        }
+        wrapper = machine -> ExactlyOnce.of(machine, padded, SessionLimits.DEFAULT.withReplyBytes(25_000));
+        restarts(1);
+        assertEquals(2, database(1).forced.mark().orElseThrow().length / 10_000);
+        assertEquals(new RaftMetrics.Replies(20_000, 25_000, 8),
+            NodeReports.metrics(group.parts(1), status(1)).replies());
+        group.elect(1);
+        assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE),
+            done(group.agent(1).submit(new CommandId(session, 1), new byte[8], PATIENCE)));
+        assertEquals(List.of(10L, 0), List.of(counter(1).count, counter(1).applied));
     }
 
     @Test

@@ -539,6 +539,16 @@ class SubmitTest {
     }
 
     @Test
+    void aLeaderAppendsNoCloseThatAMemberMayBeUnableToRead() {
+        startAtLevel2();
+        final long lastIndex = group.log(1).lastIndex();
+        deliver(frameOf(SessionEntry.close(1, 1, 1)));
+        assertEquals(lastIndex, group.log(1).lastIndex());
+        deliver(frameOf(SessionEntry.open(1, 1, SessionLimits.DEFAULT)));
+        assertEquals(lastIndex + 1, group.log(1).lastIndex());
+    }
+
+    @Test
     void aRefusalGoesOnlyToAPeerThatAsksForItAndEndsOnlyItsOwnEntry() {
         startAtLevel2();
         submit(2, LONG).orElseThrow();

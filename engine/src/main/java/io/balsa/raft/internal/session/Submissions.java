@@ -122,6 +122,17 @@ public final class Submissions {
         queue.refuseMore();
     }
 
+    /** Sends the request to close this member's own session, if it follows. Nobody waits for the answer. */
+    public void closeOwnSession() {
+        final Leadership known = leadership.get();
+        if (ownSession != NO_SESSION && known.level() >= Levels.CLOSED_SESSIONS && known.hasLeader()
+            && !known.leads()) {
+            attempt(Submission.ofClose(ownSession, ChronoUnit.FOREVER.getDuration()));
+            ownSession = NO_SESSION;
+            doWork(cycleNs); // this may be the last cycle
+        }
+    }
+
     /** Why a submission that is still unsent has had to wait. Any thread. */
     private SubmitOutcome.Reason obstacle(Submission<?> submission) {
         final Leadership known = leadership.get();
