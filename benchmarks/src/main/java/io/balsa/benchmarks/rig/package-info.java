@@ -109,6 +109,40 @@
  * behind, shorter pauses and a slow disk still count against the system.
  * </ul>
  *
+ * <h2>Overload, and many streams</h2>
+ * <pre>
+ * option          meaning                                                   rig overload         rig streams
+ * --ways          submit at each member in turn; one stream of each remote  submit,stream,query
+ *                 client; remote queries at the leader
+ * --keys          yes: with a cluster key and a client key                  no,yes               no,yes
+ * --times         the loads, as multiples of the best rate                  2,10
+ * --streams       how many are opened at once                                                    8,2560
+ * --commands      of all streams together                                                        30720
+ * --clients       remote clients                                            4                    40
+ * --call-us       how long the machine takes for a command or a query       1000                 0
+ * --timeout       seconds that a caller waits                               1                    10
+ * --rounds        how often each figure is taken                            3                    3
+ * --outstanding   calls under way in the closed loop                        64
+ * --seconds       that are counted of each load, after two timeouts         1.5
+ * --recovery-cap  most seconds to wait for the usual latency                8
+ * --warmup        seconds of calls that take no time, for each group        2                    2
+ * </pre>
+ *
+ * <ul>
+ * <li>Each call is a virtual thread, so one that waits for room in a stream delays no arrival. Its time runs from when
+ * it was due.
+ * <li>Rates count what happened in the measured seconds. Refused and unknown are shares of the calls that were due in
+ * them; a late answer counts as unknown, and a query that fails before its timeout as refused.
+ * <li>The probe makes one call at a time, 5 ms apart, and at the ports has a client of its own. A latency is usual up
+ * to twice the median of the idle group, or 5 ms above it. Recovery ends where six usual calls in a row begin. A group
+ * that reaches the cap is replaced.
+ * <li>Elections are new terms, from the start of a load until its recovery.
+ * <li>With {@code --call-us 0} the processors set the best rate, and the callers share them: raise
+ * {@code --outstanding}, and see whether the load was really offered.
+ * <li>In {@code rig streams}, the time includes the opening of the streams. The commands of a stream that gets no
+ * session count as refused, and so do those after a refusal.
+ * </ul>
+ *
  * <h2>The peers</h2>
  * Each has the settings, among those that it offers, that measured best on two cores. None weakens durability. Balsa
  * has its defaults, and its calls are {@code RaftNode.offer} and {@code offerRead}. Each table names its calls.

@@ -95,7 +95,11 @@ final class CommandsTest {
     private static void parseRig(List<String> arguments) throws Exception {
         final String ofTheLauncher =
             "(growth \\S+|reads) \\d+|pause (persistent|copied)( \\d+){0,3}|young( \\d+)?|lease";
-        if (!String.join(" ", arguments).matches(ofTheLauncher)) {
+        final String line = String.join(" ", arguments);
+        if (line.matches("(overload|streams)( .*)?")) {
+            method("benchmarks.rig.OverloadPlan", line.startsWith("overload") ? "ofOverload" : "ofStreams", List.class)
+                .invoke(null, arguments.subList(1, arguments.size()));
+        } else if (!line.matches(ofTheLauncher)) {
             method("benchmarks.rig.Plan", "parse", List.class).invoke(null, arguments);
         }
     }

@@ -1,0 +1,163 @@
+package io.balsa.benchmarks.rig;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
+
+import io.balsa.raft.spi.RaftException;
+
+/** Measures what a group completes when it is offered several times what it can serve, and how soon it recovers. */
+final class Overload implements AutoCloseable {
+    private static final Duration SETTLING = Duration.ofMillis(250);
+    private static final Duration BEST_WINDOW = Duration.ofSeconds(1);
+    private static final long PROBE_PAUSE_NS = 5_000_000;
+
+    private final OverloadPlan plan;
+    private final Way way;
+    private final SlowGroup group;
+    private final Arrivals arrivals;
+    private final LightProbe probe;
+
+    /**
+     * Holds the figures of one load. Rates are multiples of the best one.
+     *
+     * @param run      the calls of the machine, whether or not a caller still waited
+     * @param workEach log entries, or runs of the query, for each completed call
+     */
+    record Figures(double offered, double completed, double run, double refused, double unknown, double workEach,
+                   long elections, double recoverySeconds) {
+        /** Takes what the group has done within the window. */
+        static Figures of(Way way, double best, Window window, SlowGroup.Counts done, long elections,
+                          double recoverySeconds) {
+            final long calls = way == Way.QUERY ? done.queries() : done.commands();
+            final long work = way == Way.QUERY ? done.queries() : done.entries();
+            return new Figures(window.perSecond(window.begun()) / best, window.perSecond(window.completed()) / best,
+                window.perSecond(calls) / best, window.refusedShare(), window.unknownShare(),
+                each(work, window.completed()), elections, recoverySeconds);
+        }
+    }
+
+    private Overload(OverloadPlan plan, Way way, boolean hasKeys) {
+        this.plan = plan;
+        this.way = way;
+        group = new SlowGroup(hasKeys);
+        try {
+            final Entrance entrance = group.entrance(way, plan.clients);
+            final Entrance apart = group.entrance(way, 1);
+            final AtomicLong probes = new AtomicLong();
+            arrivals = new Arrivals(entrance, plan.callNs, plan.timeout);
+            probe = new LightProbe(
+                () -> apart.call(probes.getAndIncrement(), plan.callNs, plan.timeout)
+                    .join() == Entrance.Ending.ANSWERED,
+                () -> SlowGroup.parkUntil(System.nanoTime() + PROBE_PAUSE_NS), System::nanoTime);
+            warmUp(entrance, plan);
+            System.err.printf(Locale.ROOT, "%s: the usual latency is %.1f ms%n", way, probe.calibrate() / 1e6);
+        } catch (RuntimeException e) {
+            group.close();
+            throw e;
+        }
+    }
+
+    /** Prints each load on standard error, and the table on standard output. */
+    public static void main(String[] args) {
+        final OverloadPlan plan = OverloadPlan.orExit(OverloadPlan::ofOverload, args);
+        System.out.println("| way | keys | closed loop, a second | load | offered | completed in time "
+            + "| run by the machine | refused % | unknown % | entries or runs each | elections | recovery s |");
+        System.out.println("|---".repeat(12) + "|");
+        try {
+            for (Way way : plan.ways) {
+                for (boolean hasKeys : plan.keys) {
+                    measure(plan, way, hasKeys).forEach(System.out::println);
+                }
+            }
+        } catch (RaftException | IllegalStateException e) {
+            System.err.println("rig: " + e.getMessage());
+            System.exit(1);
+        }
+    }
+
+    /** Makes calls that take no time, so that the compiler meets many. */
+    static void warmUp(Entrance entrance, OverloadPlan plan) {
+        final Arrivals quick = new Arrivals(entrance, 0, plan.timeout);
+        quick.closedLoop(plan.outstanding, quick.window(Duration.ZERO, plan.warmUp));
+    }
+
+    /** Returns a row for each load. A group that fails to recover is replaced, with its backlog. */
+    private static List<String> measure(OverloadPlan plan, Way way, boolean hasKeys) {
+        final List<Double> closedLoops = new ArrayList<>();
+        final Map<Double, List<Figures>> found = new LinkedHashMap<>();
+        final int loads = plan.rounds * plan.times.size();
+        for (int load = 0; load < loads;) {
+            try (Overload overload = new Overload(plan, way, hasKeys)) {
+                while (closedLoops.size() < plan.rounds) {
+                    closedLoops.add(overload.closedLoop());
+                }
+                Figures figures;
+                do {
+                    final double times = SlowGroup.pick(plan.times, load++);
+                    figures = overload.offer(times, Collections.max(closedLoops));
+                    found.computeIfAbsent(times, any -> new ArrayList<>()).add(figures);
+                    System.err.println("load " + load + " of " + loads + ": "
+                        + row(way, hasKeys, closedLoops, times, List.of(figures)).replaceAll("\\*\\*| \\(.*?\\)", ""));
+                } while (load < loads && Double.isFinite(figures.recoverySeconds()));
+            }
+        }
+        return plan.times.stream().map(times -> row(way, hasKeys, closedLoops, times, found.get(times))).toList();
+    }
+
+    /** Returns the calls a second. */
+    private double closedLoop() {
+        final Window window = arrivals.window(SETTLING, BEST_WINDOW);
+        arrivals.closedLoop(plan.outstanding, window);
+        if (window.completed() == 0) {
+            throw new IllegalStateException("the group completed no " + way + " in time with " + plan.outstanding
+                + " under way; lower --outstanding or --call-us, or raise --timeout");
+        }
+        return window.perSecond(window.completed());
+    }
+
+    /** The window opens after two timeouts: at twice the best rate, a queue without a bound is too long by then. */
+    private Figures offer(double times, double best) {
+        final SlowGroup.Counts before = group.counts();
+        final Window window = arrivals.window(plan.timeout.multipliedBy(2), plan.window);
+        final CompletableFuture<Void> ended = arrivals.openLoop(times * best, window);
+        SlowGroup.parkUntil(window.fromNs());
+        final SlowGroup.Counts first = group.counts();
+        SlowGroup.parkUntil(window.toNs());
+        final SlowGroup.Counts done = group.counts().since(first);
+        final double recoverySeconds = probe.recovery(window.toNs(), plan.recoveryCap.toNanos());
+        ended.completeOnTimeout(null, 2 * plan.timeout.toNanos(), TimeUnit.NANOSECONDS).join();
+        return Figures.of(way, best, window, done, group.counts().since(before).term(), recoverySeconds);
+    }
+
+    static double each(long work, long calls) {
+        return calls == 0 ? Double.POSITIVE_INFINITY : (double) work / calls;
+    }
+
+    static String row(Way way, boolean hasKeys, List<Double> closedLoops, double times, List<Figures> rounds) {
+        return "| " + String.join(" | ", way.toString(), hasKeys ? "yes" : "no",
+            spread(closedLoops, Double::doubleValue, "%,.0f"), String.valueOf(times).replaceAll("\\.0$", "") + " x",
+            spread(rounds, Figures::offered, "%.1f"),
+            spread(rounds, Figures::completed, "%.2f"), spread(rounds, Figures::run, "%.2f"),
+            spread(rounds, one -> 100 * one.refused(), "%.0f"), spread(rounds, one -> 100 * one.unknown(), "%.0f"),
+            spread(rounds, Figures::workEach, "%.2f"), spread(rounds, Figures::elections, "%.0f"),
+            spread(rounds, Figures::recoverySeconds, "%.2f")) + " |";
+    }
+
+    static <T> String spread(List<T> rounds, ToDoubleFunction<T> figure, String format) {
+        return Report.spread(rounds.stream().mapToDouble(figure).toArray(), format).replace("Infinity", "inf");
+    }
+
+    @Override
+    public void close() {
+        group.close();
+    }
+}
