@@ -5,7 +5,7 @@ import java.util.Set;
 
 /** Names what the drill does to its nodes. */
 enum Fault {
-    KILL, KILL_ALL, PAUSE, ISOLATE, ONE_WAY, CUT_PAIR, CLOCK, FULL_DISK, WIPE, REPLACE, HAND_OVER,
+    KILL, KILL_ALL, PAUSE, ISOLATE, ONE_WAY, CUT_PAIR, CLOCK, FULL_DISK, WIPE, REPLACE, HAND_OVER, OVERLOAD,
     /** Happens once, to the store, since a raised level stays. */
     UPGRADE, NARROW, LOSSY;
 

@@ -19,6 +19,12 @@ final class Faults {
     private static final int PAD_BYTES = 768 << 10;
     private static final int PADS_MISSED = 3;
     private static final Duration LONGEST_FILL = Duration.ofSeconds(60);
+    private static final Duration LEAST_FLOOD = Duration.ofSeconds(2);
+    /** A write and a read that take longer together still meet a backlog. */
+    private static final Duration QUICK = Duration.ofSeconds(1);
+    private static final int QUICK_PROBES = 3;
+    /** Leaves room for the other group's faults, which may start three JVMs on the same cores. */
+    private static final Duration PROMPT = Duration.ofSeconds(15);
 
     private final Group group;
     private final Site site;
@@ -40,7 +46,7 @@ final class Faults {
         final List<Node> others = group.members().stream().filter(node -> node != victim).toList();
         final String who = (step.atLeader() ? "leader " : "follower ") + victim;
         final Journal.Incident incident = journal.begin(group.name(), step.fault(), switch (step.fault()) {
-            case KILL_ALL -> "of the " + group.name();
+            case KILL_ALL, OVERLOAD -> "of the " + group.name();
             case CUT_PAIR, HAND_OVER -> "leader " + leader + " to " + follower;
             case ONE_WAY -> (variant % 2 == 0 ? "from " : "to ") + who;
             case CLOCK -> String.format(Locale.ROOT, "%+d s at %s", clockStep, who);
@@ -69,6 +75,7 @@ final class Faults {
                 group.replace(victim);
             }
             case HAND_OVER -> handOver(follower);
+            case OVERLOAD -> overload(step.length().plus(LEAST_FLOOD));
             case UPGRADE, NARROW, LOSSY -> throw new IllegalArgumentException(step.fault() + " is injected apart");
         }
         group.heal();
@@ -167,6 +174,35 @@ final class Faults {
         }
         Thread.sleep(length.dividedBy(2));
         site.free(node.place());
+    }
+
+    private void overload(Duration length) throws IOException, InterruptedException {
+        final long startNs = journal.nowNs();
+        final FloodCount count = group.program().flood(group.members(), length, journal);
+        final long leftNs = journal.nowNs();
+        group.await("quick answers after an overload", () -> {
+            group.start();
+            for (int i = 0; i < QUICK_PROBES; i++) {
+                final long askedNs = journal.nowNs();
+                group.program().probe();
+                if (journal.nowNs() - askedNs > QUICK.toNanos() && !journal.linkWasPoorSince(startNs)) {
+                    return false;
+                }
+            }
+            return true;
+        });
+        journal.note(String.format(Locale.ROOT, "the %s is quick again %.1f s after its flood, which got %s",
+            group.name(), (journal.nowNs() - leftNs) / 1e9, count));
+        judgeRecovery(journal, group.name(), startNs, leftNs);
+    }
+
+    /** Judges a recovery that ends now. On a poor link the flood's bytes may take any time to drain. */
+    static void judgeRecovery(Journal journal, String group, long floodNs, long leftNs) {
+        final long tookNs = journal.nowNs() - leftNs;
+        if (tookNs > PROMPT.toNanos() && !journal.linkWasPoorSince(floodNs)) {
+            journal.finding(String.format(Locale.ROOT, "%s: answers were slow for %.1f s after an overload; %d s are"
+                + " allowed", group, tookNs / 1e9, PROMPT.toSeconds()));
+        }
     }
 
     private void handOver(Node to) throws IOException, InterruptedException {

@@ -80,6 +80,11 @@ final class Journal {
         return List.copyOf(incidents);
     }
 
+    /** Returns whether the link has had a fault at any time from then until now. */
+    boolean linkWasPoorSince(long fromNs) {
+        return !during(LINK, fromNs, nowNs()).isEmpty();
+    }
+
     /** Returns the faults of a group or of the link that overlap a stretch of time. */
     List<Incident> during(String group, long fromNs, long toNs) {
         return incidents().stream().filter(incident -> incident.group().equals(group) || incident.group().equals(LINK))

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.drill;
 
+import java.util.function.LongConsumer;
+
 import io.balsa.client.Query;
 import io.balsa.raft.spi.Codec;
 import io.balsa.typed.RecordCodec;
@@ -7,12 +9,15 @@ import io.balsa.typed.TypedMachine;
 import org.pcollections.TreePMap;
 
 /** The state machine of the typed service: texts under keys, and how far each stream of commands has come. */
-final class Ledger implements TypedMachine<Ledger.Order, Long, Ledger.State> {
+final class Ledger implements TypedMachine<Ledger.Order, String, Ledger.State> {
     static final Codec<Order> ORDERS = RecordCodec.of(Order.class).exact();
+    static final Codec<String> REPLIES = Codec.STRING;
+    static final Query<Long, Long> SLOW = new Query<>("slow", Codec.LONG, Codec.LONG);
     static final Query<String, String> TEXT = new Query<>("text", Codec.STRING, Codec.STRING);
     static final Query<String, State> STATE = new Query<>("state", Codec.STRING, RecordCodec.of(State.class));
 
     private final Bug bug;
+    private final LongConsumer sleepMillis;
     private State state = new State(TreePMap.empty(), TreePMap.empty(), 0, "");
     private State older = state;
     private long reads;
@@ -30,6 +35,10 @@ final class Ledger implements TypedMachine<Ledger.Order, Long, Ledger.State> {
     record Pad(byte[] bytes) implements Order {
     }
 
+    /** Takes time, and has a reply of a given length. It has a place in its stream, as an {@link Append} has. */
+    record Work(int millis, int replyBytes, int stream, long sequence) implements Order {
+    }
+
     /**
      * Holds the whole state.
      *
@@ -39,32 +48,53 @@ final class Ledger implements TypedMachine<Ledger.Order, Long, Ledger.State> {
     record State(TreePMap<String, String> texts, TreePMap<Integer, Long> streams, long applied, String disorder) {
     }
 
+    /** Makes a ledger whose slow calls take no time, for a copy. */
     Ledger(Bug bug) {
+        this(bug, millis -> {});
+    }
+
+    Ledger(Bug bug, LongConsumer sleepMillis) {
         this.bug = bug;
+        this.sleepMillis = sleepMillis;
     }
 
     @Override
-    public Long apply(Order order) {
+    public String apply(Order order) {
         state = switch (order) {
             case Append append -> appended(append);
             case Remove(String key) ->
                 new State(state.texts().minus(key), state.streams(), state.applied() + 1, state.disorder());
             case Pad pad -> new State(state.texts(), state.streams(), state.applied() + 1, state.disorder());
+            case Work work -> {
+                sleepMillis.accept(work.millis());
+                yield inTurn(state.texts(), work.stream(), work.sequence());
+            }
         };
-        return state.applied();
+        return order instanceof Work work ? "x".repeat(work.replyBytes()) : "";
     }
 
     private State appended(Append append) {
-        final long last = state.streams().getOrDefault(append.stream(), 0L);
-        final String disorder = append.sequence() == last + 1 || !state.disorder().isEmpty() ? state.disorder()
-            : "command " + append.sequence() + " of stream " + append.stream() + " was applied after its " + last;
         final String added = switch (bug.at(append.sequence())) {
             case LOST -> "";
             case DOUBLED -> append.text().repeat(2);
             case NONE, STALE -> append.text();
         };
-        return new State(state.texts().plus(append.key(), state.texts().getOrDefault(append.key(), "") + added),
-            state.streams().plus(append.stream(), append.sequence()), state.applied() + 1, disorder);
+        return inTurn(state.texts().plus(append.key(), state.texts().getOrDefault(append.key(), "") + added),
+            append.stream(), append.sequence());
+    }
+
+    /** Returns the state after a command of a stream, and notes whether that came out of turn. */
+    private State inTurn(TreePMap<String, String> texts, int stream, long sequence) {
+        final long last = state.streams().getOrDefault(stream, 0L);
+        final String disorder = sequence == last + 1 || !state.disorder().isEmpty() ? state.disorder()
+            : "command " + sequence + " of stream " + stream + " was applied after its " + last;
+        return new State(texts, state.streams().plus(stream, sequence), state.applied() + 1, disorder);
+    }
+
+    /** Answers how many commands are applied, after so many milliseconds. */
+    long slowly(long millis) {
+        sleepMillis.accept(millis);
+        return state.applied();
     }
 
     String text(String key) {

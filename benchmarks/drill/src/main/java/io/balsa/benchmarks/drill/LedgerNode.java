@@ -13,7 +13,6 @@ import io.balsa.client.ClientPort;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.ExitStatus;
-import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.typed.TypedNode;
 
@@ -35,7 +34,7 @@ public final class LedgerNode {
         System.exit(ExitStatus.FAILED);
     }
 
-    private static TypedNode<Ledger.Order, Long> start(Iterator<String> arguments) {
+    private static TypedNode<Ledger.Order, String> start(Iterator<String> arguments) {
         final int id = Integer.parseInt(arguments.next());
         final Program.Start start = Program.Start.valueOf(arguments.next());
         final Map<Integer, String> members = Stream.of(arguments.next().split(",", -1)).map(pair -> pair.split("=", 2))
@@ -44,7 +43,7 @@ public final class LedgerNode {
         final Path data = Path.of(arguments.next());
         final Path buffers = Path.of(arguments.next());
         final ClientKey key = ClientKey.read(Path.of(arguments.next()));
-        final Ledger ledger = new Ledger(Bug.valueOf(arguments.next()));
+        final Ledger ledger = new Ledger(Bug.valueOf(arguments.next()), LedgerNode::sleep);
 
         final BalsaNode member = BalsaNode.of(id, members, data).cluster(CLUSTER)
             .bootstrap(start == Program.Start.FOUND).rebuild(start == Program.Start.REBUILD)
@@ -53,13 +52,22 @@ public final class LedgerNode {
             .network(network -> network.directoryBase(buffers))
             .raft(raft -> raft.advertise(address).snapshotEveryBytes(Program.SNAPSHOT_EVERY_BYTES)
                 .keepLogBytes(Program.KEEP_LOG_BYTES));
-        final TypedNode<Ledger.Order, Long> node = TypedNode.start(member, ledger);
+        final TypedNode<Ledger.Order, String> node = TypedNode.start(member, ledger);
         ClientPort.on(address).keys(ClientKeys.parse("drill " + key.text() + " query,submit,feed,admin"))
-            .serve(node.raft(), Ledger.ORDERS, Codec.LONG).answer(node.raft(), Ledger.TEXT, ledger::text)
-            .answer(node.raft(), Ledger.STATE, any -> ledger.snapshot()).start();
+            .serve(node.raft(), Ledger.ORDERS, Ledger.REPLIES).answer(node.raft(), Ledger.TEXT, ledger::text)
+            .answer(node.raft(), Ledger.STATE, any -> ledger.snapshot())
+            .answer(node.raft(), Ledger.SLOW, ledger::slowly).start();
         if (start == Program.Start.FOUND && id == 0) {
             node.enableFeed(Group.PATIENCE).orElseThrow();
         }
         return node;
+    }
+
+    private static void sleep(long millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

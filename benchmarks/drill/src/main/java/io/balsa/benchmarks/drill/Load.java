@@ -13,7 +13,6 @@ import io.balsa.client.BalsaClient;
 import io.balsa.kv.KvException;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Reading;
-import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.linearizability.KeyValue;
 
@@ -156,7 +155,7 @@ final class Load {
     }
 
     private final class ServiceAccess implements Rounds.Access {
-        private CommandStream<Ledger.Order, Long> stream;
+        private CommandStream<Ledger.Order, String> stream;
 
         @Override
         public String read(String key) throws IOException, InterruptedException {
@@ -168,7 +167,7 @@ final class Load {
         public void remove(String key) throws IOException, InterruptedException {
             service.awaitValue("the removal of " + key, () -> {
                 if (stream == null || stream.failure().isPresent()) {
-                    stream = client.stream(Ledger.ORDERS, Codec.LONG, Program.TIMEOUT);
+                    stream = client.stream(Ledger.ORDERS, Ledger.REPLIES, Program.TIMEOUT);
                 }
                 return Optional.of(stream.submitAsync(new Ledger.Remove(key), Program.TIMEOUT).join().orElseThrow());
             });

@@ -32,6 +32,12 @@ interface Program {
     /** Adds about so many bytes to the log. The state keeps at most the last padding. */
     void pad(int bytes);
 
+    /** Offers far more than the group can serve for so long, and returns once those callers have left. */
+    FloodCount flood(List<Node> members, Duration length, Journal journal) throws InterruptedException;
+
+    /** Makes one small write and one read. */
+    void probe();
+
     static String peers(List<Node> members) {
         return members.stream().map(node -> node.id() + "=" + node.place().peerAddress())
             .collect(Collectors.joining(","));

@@ -12,7 +12,6 @@ import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
-import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.linearizability.KeyValue;
 
@@ -29,7 +28,7 @@ final class ServiceClient {
     private final Latencies latencies;
     private final LongSupplier clockNs;
     private final RandomGenerator random;
-    private CommandStream<Ledger.Order, Long> stream;
+    private CommandStream<Ledger.Order, String> stream;
     private int streamId;
     private long sequence;
 
@@ -65,7 +64,7 @@ final class ServiceClient {
         if (stream == null || stream.failure().isPresent()) {
             final long calledNs = clockNs.getAsLong();
             try {
-                stream = client.stream(Ledger.ORDERS, Codec.LONG, TIMEOUT);
+                stream = client.stream(Ledger.ORDERS, Ledger.REPLIES, TIMEOUT);
             } catch (RaftException e) {
                 latencies.record(calledNs, true, false);
                 return false;
@@ -84,9 +83,9 @@ final class ServiceClient {
         final int operation = round.recorder().invoked(id, KeyValue.append(key, text));
         return stream.submitAsync(new Ledger.Append(key, text, streamId, sequence), TIMEOUT).thenApply(outcome -> {
             switch (outcome) {
-                case SubmitOutcome.Applied<Long> applied -> round.recorder().returned(operation, "");
-                case SubmitOutcome.Rejected<Long> rejected -> round.recorder().failed(operation);
-                case SubmitOutcome.Unknown<Long> unknown -> round.recorder().unknown(operation);
+                case SubmitOutcome.Applied<String> applied -> round.recorder().returned(operation, "");
+                case SubmitOutcome.Rejected<String> rejected -> round.recorder().failed(operation);
+                case SubmitOutcome.Unknown<String> unknown -> round.recorder().unknown(operation);
             }
             latencies.record(calledNs, true, outcome instanceof SubmitOutcome.Applied);
             return !(outcome instanceof SubmitOutcome.Rejected);

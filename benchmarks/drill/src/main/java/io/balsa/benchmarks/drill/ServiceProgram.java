@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.aeron.ClientKey;
 import io.balsa.client.BalsaClient;
@@ -11,24 +12,28 @@ import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.Reading;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 
 /** Runs the typed service as {@link LedgerNode}s, and reaches it with a remote client. */
 final class ServiceProgram implements Program {
+    private final BalsaClient.Builder clients;
     private final BalsaClient client;
+    /** Counts down, since the streams of the usual load count up. */
+    private final AtomicInteger floodStreams = new AtomicInteger();
     private final Path keyFile;
     private final List<String> jvmOptions;
     private final Bug bug;
-    private CommandStream<Ledger.Order, Long> padding;
+    private CommandStream<Ledger.Order, String> padding;
 
     ServiceProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions, Bug bug) {
         final ClientKey key = ClientKey.generate();
         key.write(keyFile);
-        this.client = BalsaClient.of(places.stream().map(Site.Place::clientAddress).toList())
-            .cluster(LedgerNode.CLUSTER).key(key).open();
+        this.clients = BalsaClient.of(places.stream().map(Site.Place::clientAddress).toList())
+            .cluster(LedgerNode.CLUSTER).key(key);
+        this.client = clients.open();
         this.keyFile = keyFile;
         this.jvmOptions = jvmOptions;
         this.bug = bug;
@@ -72,8 +77,19 @@ final class ServiceProgram implements Program {
     @Override
     public synchronized void pad(int bytes) {
         if (padding == null || padding.failure().isPresent()) {
-            padding = client.stream(Ledger.ORDERS, Codec.LONG, TIMEOUT);
+            padding = client.stream(Ledger.ORDERS, Ledger.REPLIES, TIMEOUT);
         }
         padding.submitAsync(new Ledger.Pad(new byte[bytes]), TIMEOUT).join().orElseThrow();
+    }
+
+    @Override
+    public FloodCount flood(List<Node> members, Duration length, Journal journal) throws InterruptedException {
+        return new ServiceFlood(clients.open(), floodStreams::decrementAndGet).run(length);
+    }
+
+    @Override
+    public void probe() {
+        pad(1);
+        client.query(Ledger.SLOW, 0L, Reading.LEADER, TIMEOUT);
     }
 }

@@ -92,17 +92,21 @@ final class StoreConnection implements AutoCloseable {
         return reply.size() == 1 && (NOT_EXECUTED.contains(code(reply.getFirst())) || reply.contains(TOO_SLOW));
     }
 
-    private static String code(String error) {
+    static String code(String error) {
         return error.split(" ", 2)[0];
     }
 
-    private List<String> exchange(List<List<String>> commands) throws IOException {
+    static byte[] encode(List<List<String>> commands) {
         final StringBuilder request = new StringBuilder();
         for (List<String> words : commands) {
             request.append('*').append(words.size()).append(END);
             words.forEach(word -> request.append('$').append(word.length()).append(END).append(word).append(END));
         }
-        socket.getOutputStream().write(request.toString().getBytes(StandardCharsets.US_ASCII));
+        return request.toString().getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private List<String> exchange(List<List<String>> commands) throws IOException {
+        socket.getOutputStream().write(encode(commands));
         final List<String> reply = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
             reply.clear();
@@ -113,20 +117,20 @@ final class StoreConnection implements AutoCloseable {
 
     /** The drill's values hold no line ends, and none begins with a minus. */
     private void read(List<String> reply) throws IOException {
-        final String line = line();
+        final String line = line(in);
         switch (line.charAt(0)) {
             case '*' -> {
                 for (int left = Integer.parseInt(line.substring(1)); left > 0; left--) {
                     read(reply);
                 }
             }
-            case '$' -> reply.add(line.equals("$-1") ? "" : line());
+            case '$' -> reply.add(line.equals("$-1") ? "" : line(in));
             case '-' -> reply.add(line);
             default -> reply.add(line.substring(1));
         }
     }
 
-    private String line() throws IOException {
+    static String line(DataInputStream in) throws IOException {
         final StringBuilder line = new StringBuilder();
         for (int next = in.readUnsignedByte(); next != '\n'; next = in.readUnsignedByte()) {
             line.append((char) next);

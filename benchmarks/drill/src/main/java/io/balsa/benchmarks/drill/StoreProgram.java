@@ -2,6 +2,7 @@ package io.balsa.benchmarks.drill;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -21,6 +22,8 @@ import io.balsa.raft.spi.Levels;
 
 /** Runs the store through its launcher, in today's version or in the former one. */
 final class StoreProgram implements Program {
+    private static final byte[] PADDING_KEY = "padding".getBytes(StandardCharsets.UTF_8);
+
     private final List<String> addresses;
     private final List<String> jvmOptions;
     private final Path keyFile;
@@ -113,6 +116,17 @@ final class StoreProgram implements Program {
 
     @Override
     public synchronized void pad(int bytes) {
-        padding.set("padding".getBytes(StandardCharsets.UTF_8), new byte[bytes]);
+        padding.set(PADDING_KEY, new byte[bytes]);
+    }
+
+    @Override
+    public FloodCount flood(List<Node> members, Duration length, Journal journal) throws InterruptedException {
+        return new StoreFlood(journal).run(members, length);
+    }
+
+    @Override
+    public synchronized void probe() {
+        pad(1);
+        padding.get(PADDING_KEY);
     }
 }
