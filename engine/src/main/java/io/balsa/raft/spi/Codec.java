@@ -3,6 +3,7 @@ package io.balsa.raft.spi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.function.Function;
 
 import org.jspecify.annotations.NullMarked;
@@ -14,20 +15,34 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Codec<T> {
-    /** Numbers, as 8 bytes with the highest first. */
+    /** Numbers, as 8 bytes with the highest first. {@link #decode} ignores further bytes. */
     Codec<Long> LONG = of(value -> ByteBuffer.allocate(Long.BYTES).putLong(value).array(),
-        bytes -> ByteBuffer.wrap(bytes).getLong());
-    /** Texts, as UTF-8. */
-    Codec<String> STRING = of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8));
+        bytes -> ByteBuffer.wrap(bytes).getLong(), Codec::strictLong);
+    /** Texts, as UTF-8. {@link #decode} replaces malformed bytes. */
+    Codec<String> STRING = of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8), Codec::strictText);
 
     /** Returns the bytes of a value, in an array that the caller may keep. */
     byte[] encode(T value);
 
-    /** Returns the value that {@link #encode} was given. */
+    /** Returns the value that {@link #encode} was given. It reads stored bytes, so it must never become stricter. */
     T decode(byte[] bytes);
+
+    /**
+     * Decodes bytes from another process, and throws unless a version of {@link #encode} can have written them. Ports
+     * call it for commands and questions, and clients for replies and answers. By default it calls {@link #decode}.
+     */
+    default T decodeStrictly(byte[] bytes) {
+        return decode(bytes);
+    }
 
     /** Returns the codec of two functions. */
     static <T> Codec<T> of(Function<? super T, byte[]> encoder, Function<byte[], ? extends T> decoder) {
+        return of(encoder, decoder, decoder);
+    }
+
+    /** Returns the codec of three functions, of which the last is {@link #decodeStrictly}. */
+    static <T> Codec<T> of(Function<? super T, byte[]> encoder, Function<byte[], ? extends T> decoder,
+                           Function<byte[], ? extends T> strictDecoder) {
         return new Codec<>() {
             @Override
             public byte[] encode(T value) {
@@ -38,6 +53,28 @@ public interface Codec<T> {
             public T decode(byte[] bytes) {
                 return decoder.apply(bytes);
             }
+
+            @Override
+            public T decodeStrictly(byte[] bytes) {
+                return strictDecoder.apply(bytes);
+            }
         };
+    }
+
+    private static Long strictLong(byte[] bytes) {
+        if (bytes.length != Long.BYTES) {
+            throw new IllegalArgumentException("Codec.LONG reads 8 bytes, not " + bytes.length
+                + "; give both sides the same codec");
+        }
+        return ByteBuffer.wrap(bytes).getLong();
+    }
+
+    private static String strictText(byte[] bytes) {
+        try {
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("Codec.STRING reads UTF-8, and these " + bytes.length
+                + " bytes are something else; give both sides the same codec", e);
+        }
     }
 }

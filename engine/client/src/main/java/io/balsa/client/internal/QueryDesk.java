@@ -50,7 +50,7 @@ public final class QueryDesk {
 
     private static <Q> Q decode(String name, Codec<Q> questions, byte[] bytes) {
         try {
-            return questions.decode(bytes);
+            return questions.decodeStrictly(bytes);
         } catch (RuntimeException e) {
             throw new RaftException("the question of query " + name + " cannot be read: " + e
                 + "; give client and port the same Query", e);

@@ -11,6 +11,7 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
     private final StreamAgent<R> agent;
     private final Queue<Attempt<R>> unsent = new ArrayDeque<>();
     private final List<Sent<R>> underWay = new ArrayList<>(MOST_BATCHES);
+    private boolean hasWarnedOfReply;
 
     private record Attempt<R extends @Nullable Object>(CommandId id, byte[] command,
                                                        CompletableFuture<SubmitOutcome<R>> outcome) {
@@ -137,11 +139,17 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
     private SubmitOutcome<R> outcome(Reply reply) {
         try {
             return switch (reply.kind()) {
-                case VALUE -> new SubmitOutcome.Applied<>(reply.index(), replies.decode(reply.value()));
+                case VALUE -> new SubmitOutcome.Applied<>(reply.index(), replies.decodeStrictly(reply.value()));
                 case NULL -> new SubmitOutcome.Applied<>(reply.index(), null);
                 case LOST -> new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
             };
         } catch (RuntimeException | StackOverflowError unreadable) { // as of a newer member; the command is applied
+            if (!hasWarnedOfReply) {
+                hasWarnedOfReply = true;
+                GuardedLogger.of(RemoteStream.class).log(System.Logger.Level.WARNING, "the reply to entry "
+                    + reply.index() + " cannot be read (" + unreadable + "): such commands are applied, and end as"
+                    + " REPLY_GONE; give the client the port's codec of replies, in the members' version");
+            }
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
     }
