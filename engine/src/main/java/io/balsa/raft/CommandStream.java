@@ -29,7 +29,8 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
      * the stream has ended; so a caller that looks at it can hold back the commands that depend on it.
      * <li>{@code Unknown(TIMEOUT)}: the stream goes on sending the command, and applies it before any later one. To
      * submit it again would apply it twice.
-     * <li>{@code Unknown(REPLY_GONE)}: the command is applied, and its reply was lost.
+     * <li>{@code Unknown(REPLY_GONE)}: the command is applied, and its reply was lost; or the program has named its
+     * entry to be {@linkplain RaftConfig#passedOver() passed over}.
      * <li>Any other {@code Unknown}: the stream has ended, and {@link #failure} says why.
      * </ul>
      *

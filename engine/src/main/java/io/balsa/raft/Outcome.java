@@ -42,7 +42,7 @@ public sealed interface Outcome<R extends @Nullable Object> {
 
     /** Why an outcome is unknown. */
     enum Cause {
-        /** The caller's time ran out first. */
+        /** The caller's time ran out first, or the entry is {@linkplain RaftConfig#passedOver() passed over}. */
         TIMEOUT,
         /** The node lost leadership while the entry was under way. */
         LEADERSHIP_LOST,

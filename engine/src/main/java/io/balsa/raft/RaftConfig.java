@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -55,6 +56,8 @@ import org.jspecify.annotations.NullMarked;
  *                          where a majority ended without a clean stop
  * @param thrifty           where the transport or the log cannot wake the node, it looks for work less often: that
  *                          leaves the processor to others, and a commit takes some milliseconds more
+ * @param passedOver        the entries whose commands the state machine is never given; equal on all members, or their
+ *                          states differ. A name has no effect where the entry has another term or holds no command
  */
 @NullMarked
 public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
@@ -62,8 +65,9 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          int windowBytes, int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
-                         boolean thrifty) {
+                         boolean thrifty, Set<EntryId> passedOver) {
     public RaftConfig {
+        passedOver = Set.copyOf(passedOver);
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
         require(members.size() <= 63, "members: at most 63, not " + members.size());
         require(members.contains(nodeId), "nodeId " + nodeId + " is not among the members " + members);
@@ -91,6 +95,17 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         require(advertise.length() <= 255, "advertise: at most 255 characters");
     }
 
+    /** Makes a configuration that passes over no entry. */
+    public RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
+                      boolean preVote, boolean checkQuorum, boolean noOpPerTerm, int maxCommandBytes, int windowBytes,
+                      int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
+                      long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
+                      Duration diskStallTimeout, String advertise, boolean unsafeRecovery, boolean thrifty) {
+        this(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum, noOpPerTerm, maxCommandBytes,
+            windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery, snapshotEveryBytes, keepLogBytes,
+            snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery, thrifty, Set.of());
+    }
+
     /** Returns a builder that holds the defaults for node {@code nodeId} of {@code members}. */
     public static Builder builder(int nodeId, Iterable<Integer> members) {
         return new Builder().nodeId(nodeId).members(members);
@@ -103,7 +118,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             .windowBytes(windowBytes).proposalBytes(proposalBytes).maxPending(maxPending).applyBudget(applyBudget)
             .stateHashEvery(stateHashEvery).snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(keepLogBytes)
             .snapshotBytesPerSecond(snapshotBytesPerSecond).diskStallTimeout(diskStallTimeout).advertise(advertise)
-            .unsafeRecovery(unsafeRecovery).thrifty(thrifty);
+            .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver);
     }
 
     /** The defaults for node {@code nodeId} of {@code members}. */
@@ -184,6 +199,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private String advertise = "";
         private boolean unsafeRecovery;
         private boolean thrifty;
+        private Set<EntryId> passedOver = Set.of();
 
         private Builder() {
         }
@@ -289,6 +305,11 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
+        public Builder passedOver(Set<EntryId> passedOver) {
+            this.passedOver = passedOver;
+            return this;
+        }
+
         /**
          * Returns the configuration.
          *
@@ -298,7 +319,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return new RaftConfig(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum,
                 noOpPerTerm, maxCommandBytes, windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery,
                 snapshotEveryBytes, keepLogBytes, snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery,
-                thrifty);
+                thrifty, passedOver);
         }
     }
 }

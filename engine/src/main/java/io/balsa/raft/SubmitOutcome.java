@@ -91,7 +91,8 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         SESSION_EXPIRED("its session has expired or was closed; read the state, and open another session"),
         /**
          * The session has moved past this sequence, the member has dropped the reply to keep within
-         * {@link SessionLimits#replyBytes}, or the codec failed to write or read it.
+         * {@link SessionLimits#replyBytes}, or the codec failed to write or read it. A command that is
+         * {@linkplain RaftConfig#passedOver() passed over} ends so too.
          */
         REPLY_GONE("its reply is discarded or unreadable here; read the state");
 

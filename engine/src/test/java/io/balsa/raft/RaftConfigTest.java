@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 import io.balsa.raft.spi.RaftLog;
@@ -20,7 +21,8 @@ class RaftConfigTest {
     /** Differs from the defaults in every component, and each of them alone fits the other defaults. */
     private static final RaftConfig OTHER = new RaftConfig(1, new TreeSet<>(List.of(0, 1, 2, 3, 4)),
         Duration.ofMillis(600), Duration.ofMillis(60), false, false, false, 1 << 10, 1 << 20, 32 << 20, 1 << 8,
-        Duration.ofMillis(1), 64, 128 << 20, 32 << 20, 16 << 20, Duration.ofSeconds(2), "10.0.0.1:7000", true, true);
+        Duration.ofMillis(1), 64, 128 << 20, 32 << 20, 16 << 20, Duration.ofSeconds(2), "10.0.0.1:7000", true, true,
+        Set.of(new EntryId(8, 1)));
 
     @Test
     void theDefaults() {

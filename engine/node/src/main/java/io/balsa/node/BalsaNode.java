@@ -6,11 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,6 +26,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.LibraryVersions;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Causes;
@@ -54,6 +57,7 @@ public final class BalsaNode {
     private final int id;
     private final SortedMap<Integer, Endpoint> members = new TreeMap<>();
     private final Path dir;
+    private final Set<EntryId> passedOver = new HashSet<>();
     private OptionalLong clusterId = OptionalLong.empty();
     private String groupName = Storage.DEFAULT_GROUP_NAME;
     private boolean bootstrap;
@@ -154,6 +158,19 @@ public final class BalsaNode {
      */
     public BalsaNode rebuild(boolean rebuild) {
         this.rebuild = rebuild;
+        return this;
+    }
+
+    /**
+     * Keeps the command of one entry from the state machine, for a group whose members all stop there. Name it on every
+     * member, and only if none has applied it. Each call adds an entry. The call may be removed once every member's log
+     * begins after the entry.
+     *
+     * @throws IllegalArgumentException when the index or the term is below 1
+     * @see RaftConfig#passedOver()
+     */
+    public BalsaNode passOver(long index, long term) {
+        passedOver.add(new EntryId(index, term));
         return this;
     }
 
@@ -354,7 +371,9 @@ public final class BalsaNode {
     private RaftConfig raftConfig(SortedSet<Integer> ids) {
         final RaftConfig.Builder builder = RaftConfig.builder(id, ids);
         raftChange.accept(builder);
-        final RaftConfig raft = builder.build();
+        final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
+        named.addAll(passedOver);
+        final RaftConfig raft = builder.passedOver(named).build();
         if (raft.nodeId() != id || !raft.members().equals(ids)) {
             throw new IllegalArgumentException("raft: node " + raft.nodeId() + " of " + raft.members() + " is not node "
                 + id + " of " + ids + "; name the member in BalsaNode.of only");

@@ -1,8 +1,10 @@
 package io.balsa.node;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -12,6 +14,7 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotPace;
 import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.GuardedLogger;
@@ -36,6 +39,7 @@ public final class Rescue {
     private static final System.Logger LOGGER = GuardedLogger.of(Rescue.class);
 
     private final Path survivor;
+    private final Set<EntryId> passedOver = new HashSet<>();
     private boolean confirmed;
 
     private Rescue(Path survivor) {
@@ -53,6 +57,15 @@ public final class Rescue {
      */
     public Rescue oldMembersAreStopped(boolean stopped) {
         confirmed = stopped;
+        return this;
+    }
+
+    /**
+     * Keeps the command of one entry from the state machine, as {@link BalsaNode#passOver} does. Name all entries that
+     * the members passed over. The restored group needs none of them.
+     */
+    public Rescue passOver(long index, long term) {
+        passedOver.add(new EntryId(index, term));
         return this;
     }
 
@@ -106,7 +119,8 @@ public final class Rescue {
             }
             storage.keepCommitted(lastEntryOf(storage.log()));
             final int id = storage.identity().nodeId();
-            final RaftConfig config = RaftConfig.builder(id, List.of(id)).snapshotEveryBytes(0).build();
+            final RaftConfig config =
+                RaftConfig.builder(id, List.of(id)).snapshotEveryBytes(0).passedOver(passedOver).build();
             final RaftAgent<?> agent =
                 new RaftAgent<>(config, storage, new NoPeers(), machine, Runnable::run, new SplittableRandom(0), 0);
             final long lastIndex = agent.status().commitIndex();

@@ -195,6 +195,7 @@ public final class Wiring<R> {
         sender = new SnapshotSender(outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
             links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
         snapshots.nameMembersBy(configurations);
+        applier.call().passOver(config.passedOver());
         applier.takeLevelsFrom(index -> ((Members) configurations.at(index)).level());
         if (mark.isEmpty()) {
             snapshots.newest().ifPresent(applier::restore);

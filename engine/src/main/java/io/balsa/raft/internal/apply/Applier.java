@@ -318,19 +318,20 @@ public final class Applier<R> {
     private void finishApply() {
         if (call.failure != null) {
             final boolean lacksMemory = call.failure instanceof OutOfMemoryError; // any thread may have taken it
-            final String cure = lacksMemory ? "give it more heap (-Xmx)" : "fix the state machine";
             final String event = lacksMemory ? "memory ran out" : "the state machine threw";
             throw new RaftException(event + " at entry " + call.index + " of term " + call.term + " ("
                 + Stop.oneLine(call.failure) + "): this node stops there, since skipping an entry would make it"
                 + " diverge; " + (call.failedCommand.isEmpty() ? "" : "the command is " + call.failedCommand + "; ")
-                + cure + " and start it again", call.failure);
+                + call.cure(), call.failure);
         }
         advanceTo(call.index);
         if (call.digestsState) { // before anybody is answered: a node that finds itself astray serves nothing more
             checkIndex = checks.nextAfter(appliedIndex);
             checks.computed(appliedIndex, call.stateHash);
         }
-        if (call.appliesCommand) {
+        if (call.appliesCommand && call.passesOver) {
+            proposals.passedOver(appliedIndex);
+        } else if (call.appliesCommand) {
             proposals.applied(appliedIndex, call.reply);
         } else if (call.answer != null) {
             submissions.applied(appliedIndex, call.answer);

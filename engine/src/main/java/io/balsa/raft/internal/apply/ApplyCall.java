@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
+import io.balsa.raft.EntryId;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.snapshot.StateStreams;
@@ -35,6 +37,8 @@ public class ApplyCall<R> {
     private final StateDigests digests;
     private final SessionEntry sessionEntry = new SessionEntry();
     private int toldLevel;
+    /** Stays set after a command that threw. */
+    private boolean isInCommand;
 
     Kind kind = Kind.APPLY;
     long index;
@@ -42,6 +46,9 @@ public class ApplyCall<R> {
     /** The level as of {@link #index}. */
     int level = Levels.FIRST;
     boolean appliesCommand;
+    /** Whether the program has named this entry, so that its command is kept from the state machine. */
+    boolean passesOver;
+    PassedOver passedOver = PassedOver.NONE;
     boolean digestsState;
     /** When its lap of the {@link Stopwatch} began. */
     long startedNs;
@@ -70,11 +77,17 @@ public class ApplyCall<R> {
         digests = new StateDigests(stateMachine);
     }
 
+    /** Names the entries whose commands are passed over, before the first call. */
+    public void passOver(Set<EntryId> named) {
+        passedOver = new PassedOver(named);
+    }
+
     void prepare(long entryIndex, CommittedEntries entries, boolean digestIsDue) {
         kind = Kind.APPLY;
         index = entryIndex;
         term = entries.term();
         appliesCommand = entries.isCommand();
+        passesOver = passedOver.contains(index, term);
         digestsState = digestIsDue;
         reply = null;
         answer = null;
@@ -110,6 +123,16 @@ public class ApplyCall<R> {
         term = appliedTerm;
         look = atState;
         failure = null;
+    }
+
+    /** Returns what to do about the {@link #failure} of an entry. */
+    String cure() {
+        if (failure instanceof OutOfMemoryError) {
+            return "give it more heap (-Xmx) and start it again";
+        }
+        final String named = "passOver(" + index + ", " + term + ")";
+        return (isInCommand && !failedCommand.isEmpty() ? "if no member can ever apply it, start all with BalsaNode."
+            + named + ", or give a Rescue that option; otherwise " : "") + "fix the state machine and start it again";
     }
 
     /** What the snapshot's state should be digested to. */
@@ -206,19 +229,35 @@ public class ApplyCall<R> {
             throw new IllegalStateException("the group uses sessions and this state machine has none: wrap it in"
                 + " ExactlyOnce.of, as the other members do");
         }
-        answer = sessions.apply(index, term, entry);
+        isInCommand = true;
+        answer = sessions.apply(index, term, entry, passesOver);
     }
 
     private void apply(CommittedEntries entries) {
+        if (passesOver) {
+            warnOfPassingOver(entries);
+        }
         if (appliesCommand) {
-            reply = stateMachine.apply(index, term, entries.buffer(), entries.offset(), entries.length());
+            isInCommand = true;
+            reply = passesOver ? null
+                : stateMachine.apply(index, term, entries.buffer(), entries.offset(), entries.length());
         } else if (entries.kind() == RaftLog.SESSION) {
             applyInSession(sessionEntry.wrap(entries.buffer(), entries.offset(), entries.length()));
         } else {
             applyOther(entries);
         }
+        isInCommand = false;
         if (digestsState) {
             stateHash = digests.compared(level);
+        }
+    }
+
+    private void warnOfPassingOver(CommittedEntries entries) {
+        final String command = describe(entries);
+        if (!command.isEmpty()) {
+            LOGGER.log(System.Logger.Level.WARNING, "entry " + index + " of term " + term + " is passed over, as the"
+                + " program asks: its command (" + command + ") has no effect; keep that option on all members until"
+                + " their logs begin after this entry");
         }
     }
 }

@@ -145,7 +145,7 @@ public final class Feeds {
         if (request.isFull || bytesLeft <= 0) {
             return false;
         }
-        if (kind == RaftLog.COMMAND) {
+        if (kind == RaftLog.COMMAND && !applier.call().passedOver.contains(index, term)) {
             request.entries.add(command(index, term, buffer, offset, length));
         } else if (kind == RaftLog.TIME) {
             request.entries.add(TimeEntry.read(index, term, buffer, offset, length));

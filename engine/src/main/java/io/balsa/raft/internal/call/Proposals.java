@@ -296,6 +296,13 @@ public class Proposals<R> {
         }
     }
 
+    /** Answers the caller of an entry that was committed and passed over: no reply will ever come. */
+    public void passedOver(long index) {
+        if (head != tail && pendingIndex[(int) head & mask] == index) {
+            callers.indeterminate(pendingSlot[(int) head++ & mask], Outcome.Cause.TIMEOUT);
+        }
+    }
+
     /** What was under way may still be committed by the next leader: this node cannot tell. */
     public void leadershipLost() {
         stages.end();

@@ -107,10 +107,15 @@ public class SessionMachine<R> implements StateMachine<R> {
     }
 
     public Answer apply(long index, long term, SessionEntry entry) {
+        return apply(index, term, entry, false);
+    }
+
+    /** Applies an entry. A command that is passed over uses up its sequence, as if its reply were lost. */
+    public Answer apply(long index, long term, SessionEntry entry, boolean passesOver) {
         inUse = true;
         answer.replyBytes = 0;
         answer.entry = entry;
-        final SubmitOutcome<?> outcome = entry.isCommand() ? applyCommand(index, term, entry)
+        final SubmitOutcome<?> outcome = entry.isCommand() ? applyCommand(index, term, entry, passesOver)
             : new SubmitOutcome.Applied<>(index, serve(index, entry));
         if (level >= Levels.CLOSED_SESSIONS) {
             table.forgetUnusedLimits();
@@ -118,11 +123,11 @@ public class SessionMachine<R> implements StateMachine<R> {
         return answer.set(entry.origin(), entry.ticket(), outcome);
     }
 
-    private SubmitOutcome<R> applyCommand(long index, long term, SessionEntry entry) {
+    private SubmitOutcome<R> applyCommand(long index, long term, SessionEntry entry, boolean passesOver) {
         if (entry.isOrdered()) {
             table.noteStream();
         }
-        final SubmitOutcome<R> outcome = applyOnce(index, term, entry);
+        final SubmitOutcome<R> outcome = applyOnce(index, term, entry, passesOver);
         table.noteForFeed(index, outcome instanceof SubmitOutcome.Applied<R> applied && applied.index() == index);
         return outcome;
     }
@@ -146,7 +151,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return table.skipped().contains(index);
     }
 
-    private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry) {
+    private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry, boolean passesOver) {
         final CommandId id = entry.id();
         final SessionTable.Session session = table.use(id, index);
         if (session == null) {
@@ -161,6 +166,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
         if (entry.isOrdered() && !session.hasAppliedAllBefore(id.sequence())) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT); // another copy may yet be applied
+        }
+        if (passesOver) {
+            table.keep(session, new Reply(id.sequence(), index, Reply.LOST));
+            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
         final R reply = machine.apply(index, term, entry.buffer(), entry.commandOffset(), entry.commandLength());
         final byte[] bytes = reply == null ? null : encode(reply);

@@ -1,0 +1,162 @@
+package io.balsa.typed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.balsa.node.BalsaNode;
+import io.balsa.node.Rescue;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.CommandStream;
+import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.Feed;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.typed.Sum.Add;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The program names entries whose commands no member can apply, and the group goes on without them. */
+@Timeout(300)
+class PassOverTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final RecordCodec<Add> CODEC = RecordCodec.of(Add.class);
+    private static final byte[] UNREADABLE = {1, 2, 3};
+    private static final SubmitOutcome<Long> GONE = new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
+
+    @TempDir
+    private Path dir;
+    private final AtomicReference<Sum.Commit> database = new AtomicReference<>(Sum.Commit.EMPTY);
+
+    private static final class Total implements TypedMachine<Add, Long, Long> {
+        private long sum;
+
+        @Override
+        public Long apply(Add add) {
+            sum = Math.addExact(sum, add.amount());
+            return sum;
+        }
+
+        @Override
+        public Long snapshot() {
+            return sum;
+        }
+
+        @Override
+        public void restore(Long state) {
+            sum = state;
+        }
+
+        @Override
+        public long stateHash() {
+            return sum + 1;
+        }
+    }
+
+    private BalsaNode member() {
+        return BalsaNode.development(dir.resolve("member"));
+    }
+
+    /** Starts a typed machine without its guard. */
+    private RaftNode<Long> unguarded(TypedMachine<Add, Long, ?> machine) {
+        return member().start(ExactlyOnce.of(TypedNode.stateMachine(machine), RecordCodec.of(Long.class)));
+    }
+
+    private static long indexOf(SubmitOutcome<Long> outcome) {
+        return ((SubmitOutcome.Applied<Long>) outcome).index();
+    }
+
+    private static List<Long> amountsAfter(TypedNode<Add, Long> node, long index) {
+        final List<Long> amounts = new ArrayList<>();
+        final Feed.Batch<Add> batch = (Feed.Batch<Add>) node.feed(Feed.Position.after(index), 1 << 20, PATIENCE);
+        batch.entries().forEach(entry -> amounts.add(((Feed.Command<Add>) entry).command().amount()));
+        return amounts;
+    }
+
+    @Test
+    void aSubmittedCommandUsesUpItsSequenceAlsoInARescue() {
+        final long session;
+        final long feedFrom;
+        final long index;
+        try (RaftNode<Long> node = unguarded(new Total())) {
+            feedFrom = node.enableFeed(PATIENCE).orElseThrow();
+            session = node.openSession(PATIENCE).orElseThrow();
+            index = indexOf(node.submit(new CommandId(session, 1), CODEC.encode(new Add(5)), PATIENCE)) + 1;
+            node.submit(new CommandId(session, 2), UNREADABLE, PATIENCE);
+            final String why = node.ended().join().orElseThrow();
+            assertTrue(why.contains("BalsaNode.passOver(" + index + ", 1)"), why);
+        }
+        final Rescue rescue = Rescue.of(dir.resolve("member")).oldMembersAreStopped(true).passOver(index, 2);
+        assertTrue(assertThrows(RaftException.class, () -> TypedNode.rescue(rescue, dir.resolve("none"), new Total()))
+            .getMessage().contains("passOver(" + index + ", 1)"), "the name has another term");
+        final Total rescued = new Total();
+        assertEquals(index, TypedNode.rescue(rescue.passOver(index, 1), dir.resolve("saved"), rescued).index());
+        assertEquals(5, rescued.sum);
+
+        final long term = 1;
+        final BalsaNode member = member();
+        member.passOver(index, term);
+        for (long earlier = 1; earlier < index - 1; earlier++) {
+            member.passOver(earlier, term); // these hold no command
+        }
+        try (TypedNode<Add, Long> node = TypedNode.start(member, new Total())) {
+            assertEquals(GONE, node.submit(new CommandId(session, 2), new Add(100), PATIENCE));
+            assertEquals(7, node.submit(new CommandId(session, 3), new Add(2), PATIENCE).orElseThrow());
+            assertEquals(List.of(5L, 2L), amountsAfter(node, feedFrom));
+            node.raft().takeSnapshot().join();
+        }
+        try (TypedNode<Add, Long> node = TypedNode.start(member(), new Total())) {
+            assertEquals(8, node.submit(new Add(1), PATIENCE).orElseThrow());
+            assertEquals(List.of(5L, 2L, 1L), amountsAfter(node, feedFrom));
+        }
+    }
+
+    @Test
+    void aProposedCommandStaysOutOfAStateOnDiskAndOfTheFeed() {
+        final long index;
+        try (RaftNode<Long> node = unguarded(new Sum(database))) {
+            node.enableFeed(PATIENCE).orElseThrow();
+            index = indexOf(node.submit(CODEC.encode(new Add(5)), PATIENCE)) + 1;
+            node.propose(UNREADABLE, PATIENCE);
+            assertTrue(node.ended().join().orElseThrow().contains("passOver(" + index + ", 1)"));
+        }
+        try (TypedNode<Add, Long> node = TypedNode.start(member().passOver(index, 1), new Sum(database))) {
+            assertEquals(7, node.submit(new Add(2), PATIENCE).orElseThrow());
+        }
+        final Sum marked = new Sum(database);
+        try (TypedNode<Add, Long> node = TypedNode.start(member().passOver(index, 1), marked)) {
+            assertEquals(0, node.read(() -> marked.applied, PATIENCE));
+            assertEquals(List.of(5L, 2L), amountsAfter(node, index - 2));
+        }
+    }
+
+    @Test
+    void callersThatWaitGetNoReplyAndGoOn() {
+        final long first = 40;
+        final StateMachine<Long> echo = (index, term, command, offset, length) -> index;
+        try (RaftNode<Long> node =
+            member().passOver(first, 1).passOver(first + 2, 1).start(ExactlyOnce.of(echo, Codec.LONG));
+             CommandStream<byte[], Long> stream = node.stream()) {
+            long last = 0;
+            while (last < first - 1) {
+                last = stream.submitAsync(UNREADABLE, PATIENCE).join().orElseThrow();
+            }
+            assertEquals(GONE, stream.submitAsync(UNREADABLE, PATIENCE).join());
+            assertEquals(first + 1, stream.submitAsync(UNREADABLE, PATIENCE).join().orElseThrow());
+            assertInstanceOf(Outcome.Indeterminate.class, node.proposeAsync(UNREADABLE).join());
+            assertEquals(new Outcome.Committed<>(first + 3, first + 3), node.propose(UNREADABLE, PATIENCE));
+        }
+    }
+}
