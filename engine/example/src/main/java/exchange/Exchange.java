@@ -12,8 +12,6 @@ import io.balsa.typed.TypedNode;
 
 /** Runs one member of the exchange. Every member serves clients. */
 final class Exchange {
-    static final Codec<OrderBook.Command> COMMANDS = RecordCodec.of(OrderBook.Command.class).exact();
-    static final Codec<OrderBook.Receipt> RECEIPTS = RecordCodec.of(OrderBook.Receipt.class).exact();
     static final Query<String, OrderBook.State> BOOK =
         new Query<>("book", Codec.STRING, RecordCodec.of(OrderBook.State.class).exact());
 
@@ -26,8 +24,8 @@ final class Exchange {
             .bootstrap(args.length > 3 && args[3].equals("new")).raft(config -> config.advertise(address(first + id)));
         final OrderBook book = new OrderBook();
         try (TypedNode<OrderBook.Command, OrderBook.Receipt> node = TypedNode.start(member, book);
-             ClientPort port = ClientPort.on(address(first + id)).serve(node.raft(), COMMANDS, RECEIPTS)
-                 .answer(node.raft(), BOOK, any -> book.snapshot()).start()) {
+             ClientPort port = ClientPort.on(address(first + id)).serve(node)
+                 .answer(node, BOOK, any -> book.snapshot()).start()) {
             Runtime.getRuntime().addShutdownHook(new Thread(node::close));
             node.raft().ended().join().ifPresent(failure -> System.exit(1));
         }

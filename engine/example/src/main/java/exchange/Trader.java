@@ -9,6 +9,7 @@ import exchange.OrderBook.Command;
 import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Reading;
+import io.balsa.typed.RecordCodec;
 
 /** Trades at the exchange from a process that is no member. */
 final class Trader {
@@ -19,7 +20,7 @@ final class Trader {
         final List<Command> commands = Stream.of(args).skip(1).map(word -> parse(word.split("/"))).toList();
         try (BalsaClient client = connect(Integer.parseInt(args[0]));
              CommandStream<Command, OrderBook.Receipt> stream =
-                 client.stream(Exchange.COMMANDS, Exchange.RECEIPTS, TIMEOUT)) {
+                 client.stream(RecordCodec.ofMachine(OrderBook.class), TIMEOUT)) {
             commands.stream().map(command -> stream.submitAsync(command, TIMEOUT)).toList() // all under way at once
                 .forEach(receipt -> System.out.println(receipt.join().orElseThrow()));
             System.out.println(client.query(Exchange.BOOK, "", Reading.ANYWHERE, TIMEOUT).orders());

@@ -19,6 +19,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.typed.RecordCodec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,7 @@ class ShowcaseTest {
             .limit(ORDERS).toList();
         try (Members members = new Members(dir);
              BalsaClient client = Trader.connect(members.firstPort);
-             CommandStream<Command, Receipt> stream = client.stream(Exchange.COMMANDS, Exchange.RECEIPTS, TIMEOUT)) {
+             CommandStream<Command, Receipt> stream = client.stream(RecordCodec.ofMachine(OrderBook.class), TIMEOUT)) {
             System.out.printf("three members run as processes; a client sends them %d orders%n", ORDERS);
             final List<CompletableFuture<SubmitOutcome<Receipt>>> receipts = new ArrayList<>();
             orders.subList(0, ORDERS / 4).forEach(order -> receipts.add(stream.submitAsync(order, TIMEOUT)));

@@ -20,6 +20,7 @@ import io.balsa.raft.internal.call.Waiter;
 import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.internal.session.Submissions;
 import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -50,9 +51,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     private final NodeRunner<R> runner;
     private final RaftAgent<R> agent;
+    private final @Nullable CommandGuard guard;
 
     private RaftNode(NodeRunner<R> runner) {
+        this(runner, null);
+    }
+
+    private RaftNode(NodeRunner<R> runner, @Nullable CommandGuard guard) {
         this.runner = runner;
+        this.guard = guard;
         agent = new RaftAgent<>(runner.parts(), runner.cycle());
     }
 
@@ -77,6 +84,24 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
                                         StateMachine<R> stateMachine, ThreadOptions loop) {
         return NodeRunner.start(config, storage, transport, stateMachine, loop, GuardedLogger.of(RaftNode.class),
             RaftNode::new);
+    }
+
+    /**
+     * Returns the same member behind a guard, for callers whose bytes may be wrong. There, each call that proposes,
+     * offers or submits throws the guard's {@link IllegalArgumentException} for a refused command, and has no effect.
+     * Calls of this object stay as they are, and a guard that it has checks last.
+     */
+    public RaftNode<R> guardedBy(CommandGuard first) {
+        Objects.requireNonNull(first, "guard");
+        final CommandGuard last = guard;
+        return new RaftNode<>(runner,
+            last == null ? first : (command, level) -> last.admit(first.admit(command, level), level));
+    }
+
+    /** Returns the bytes to log. A command that is too long for the log is left to be rejected as that. */
+    private byte[] admitted(byte[] command, int leastLevel) {
+        return guard == null || command.length > config().maxCommandBytes() ? command
+            : guard.admit(command.clone(), Math.max(leastLevel, leadership().level()));
     }
 
     /**
@@ -113,9 +138,18 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * @return {@link #ACCEPTED}, {@link #OVERLOADED}, {@link #TOO_LARGE} or {@link #STOPPED}
      */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
-        final int code = agent.offer(buffer, offset, length, completion);
+        final int code = guard == null || length > config().maxCommandBytes()
+            ? agent.offer(buffer, offset, length, completion) : offerGuarded(buffer, offset, length, completion);
         runner.wake();
         return code;
+    }
+
+    private int offerGuarded(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
+        buffer.boundsCheck(offset, length);
+        final byte[] command = new byte[length];
+        buffer.getBytes(offset, command);
+        final byte[] bytes = admitted(command, Levels.FIRST);
+        return agent.offer(new UnsafeBuffer(bytes), 0, bytes.length, completion);
     }
 
     /**
@@ -128,13 +162,13 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public SubmitOutcome<R> submit(byte[] command, Duration timeout) {
         runner.refuseToWaitForItself("submit", "submitAsync");
-        return awaitOutcome(Submission.of(command, timeout));
+        return awaitOutcome(Submission.of(admitted(command, Levels.SESSIONS), timeout));
     }
 
     /** As above, for a client that may repeat the command under its id, also at another member. */
     public SubmitOutcome<R> submit(CommandId id, byte[] command, Duration timeout) {
         runner.refuseToWaitForItself("submit", "submitAsync");
-        return awaitOutcome(Submission.of(id, command, timeout));
+        return awaitOutcome(Submission.of(id, admitted(command, Levels.SESSIONS), timeout));
     }
 
     /**
@@ -143,12 +177,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * heartbeat interval after {@code timeout} at the latest.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(byte[] command, Duration timeout) {
-        return runner.promise(agent.submit(command, timeout));
+        return runner.promise(agent.submit(admitted(command, Levels.SESSIONS), timeout));
     }
 
     /** As above, for a client that may repeat the command under its id. */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, byte[] command, Duration timeout) {
-        return runner.promise(agent.submit(id, command, timeout));
+        return runner.promise(agent.submit(id, admitted(command, Levels.SESSIONS), timeout));
     }
 
     /**
@@ -193,7 +227,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** As above, for commands that {@code encoder} turns into bytes, on the caller's thread. */
     public <C> CommandStream<C, R> stream(Function<? super C, byte[]> encoder) {
         Objects.requireNonNull(encoder, "encoder");
-        return runner.parts().openStream().forCallers(encoder, runner::wake, runner.futures(), runner::mayWait);
+        final Function<C, byte[]> guarded = command -> admitted(encoder.apply(command), Levels.ORDERED_COMMANDS);
+        return runner.parts().openStream().forCallers(guarded, runner::wake, runner.futures(), runner::mayWait);
     }
 
     /**
@@ -207,7 +242,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
                                                                    Duration timeout) {
-        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = agent.submitInOrder(first, commands, timeout);
+        final List<byte[]> checked = guard == null ? commands
+            : commands.stream().map(command -> admitted(command, Levels.ORDERED_COMMANDS)).toList();
+        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = agent.submitInOrder(first, checked, timeout);
         runner.wake();
         return outcomes;
     }

@@ -21,6 +21,7 @@ import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.TransportException;
@@ -120,6 +121,11 @@ public final class BalsaClient implements AutoCloseable {
         return stream.forCallers(commands::encode, runner::wake, runner.futures(), () -> true);
     }
 
+    /** Opens a stream with a pair of codecs, such as {@code RecordCodec.ofMachine} gives for a typed machine. */
+    public <C, R extends @Nullable Object> CommandStream<C, R> stream(MachineCodecs<C, R> codecs, Duration timeout) {
+        return stream(codecs.commands(), codecs.replies(), timeout);
+    }
+
     /**
      * Returns the answer to a query, from a state as new as {@code reading} says. With every reading, that state holds
      * all that this client has been answered before.
@@ -156,7 +162,7 @@ public final class BalsaClient implements AutoCloseable {
     private static <A> LookOutcome.Seen<@Nullable A> decode(Query<?, A> query,
                                                             LookOutcome.Seen<byte @Nullable []> seen) {
         final byte[] value = seen.value();
-        return new LookOutcome.Seen<>(seen.index(), value == null ? null : query.answers().decode(value));
+        return new LookOutcome.Seen<>(seen.index(), value == null ? null : query.answers().decodeStrictly(value));
     }
 
     /**

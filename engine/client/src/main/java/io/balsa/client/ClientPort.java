@@ -21,6 +21,7 @@ import io.balsa.client.internal.QueryDesk;
 import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.admin.AdminDesk;
 import io.balsa.client.internal.admin.AdministeredMember;
+import io.balsa.raft.GuardedNode;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.TransportException;
@@ -85,10 +86,19 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /**
+         * Serves a typed node's group with streams. The node checks each command with its own codec; clients take
+         * theirs from {@code RecordCodec.ofMachine}.
+         */
+        public <R extends @Nullable Object> Builder serve(GuardedNode<R> node) {
+            return serve(node.raft(), Codec.<byte[]>of(bytes -> bytes, bytes -> bytes), node.replies());
+        }
+
+        /**
          * Serves a node's group with streams. Its state machine must be one of {@link io.balsa.raft.ExactlyOnce}.
          *
-         * @param commands guards the log: the port decodes each command, and refuses it if that throws or gives null.
-         *                 It must refuse all bytes that make {@code apply} throw, since those stop every member
+         * @param commands guards the log: the port {@linkplain Codec#decodeStrictly decodes} each command, and refuses
+         *                 it if that throws or gives null. It must refuse all bytes that make {@code apply} throw,
+         *                 since those stop every member. A typed node checks with its own codec as well
          * @param replies  is called on the node's loop, and is never given null
          */
         public <R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<?> commands, Codec<R> replies) {
@@ -108,6 +118,12 @@ public final class ClientPort implements AutoCloseable {
             Objects.requireNonNull(function, "function");
             offersOf(node).queries.add(desk -> desk.add(query.name(), query.questions(), query.answers(), function));
             return this;
+        }
+
+        /** Answers a query at a typed node, as {@link #answer(RaftNode, Query, Function)} does. */
+        public <Q, A> Builder answer(GuardedNode<?> node, Query<Q, A> query,
+                                     Function<? super Q, ? extends @Nullable A> function) {
+            return answer(node.raft(), query, function);
         }
 
         private Offers offersOf(RaftNode<?> node) {

@@ -5,7 +5,7 @@
  *
  * <h2>Dependencies</h2>
  * This module brings neither the log nor Chronicle, so a client may leave out the JVM flags for Chronicle. A client
- * whose commands are records takes {@code RecordCodec} from {@code typed}, and leaves the member out:
+ * whose commands are records takes {@code RecordCodec.ofMachine} from {@code typed}, and leaves the member out:
  * <pre>{@code
  * <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
  * <dependency>
@@ -15,12 +15,12 @@
  * }</pre>
  *
  * <h2>Serving</h2>
- * A machine of bytes is served as a typed one is, once it is started with {@code ExactlyOnce}. One port can serve
- * several groups of different names.
+ * A typed node is served without codecs. A machine of bytes needs {@code ExactlyOnce}, and the codecs of its commands
+ * and replies. One port can serve several groups of different names.
  *
  * <h2>Streams</h2>
  * A client's stream has the order, outcomes and window of a member's. {@code REPLY_GONE} also stands for a reply that
- * is unreadable or too long. When the port's codec refuses a command, the stream's unanswered commands are
+ * is unreadable or too long. When a port or its node refuses a command, the stream's unanswered commands are
  * {@code Unknown}, since a newer member may have accepted a copy.
  *
  * <p><b>List only ports of the group.</b> A stream outlasts an outage of any length, with one exception: if a listed

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import static io.balsa.client.Tally.CODECS;
 import static io.balsa.client.Tally.COMMANDS;
 import static io.balsa.client.Tally.REPLIES;
 import static io.balsa.client.Tally.SUM;
@@ -91,8 +92,8 @@ class RemoteTest {
         final TypedNode<Add, Long> node =
             TypedNode.start(member.cluster("tally").raft(raft -> raft.advertise(address)), tally);
         final ClientPort port = ClientPort.on(address).keys(ClientKeys.read(keysFile))
-            .serve(node.raft(), COMMANDS, REPLIES)
-            .answer(node.raft(), SUM, name -> tally.sums.get(name))
+            .serve(node)
+            .answer(node, SUM, name -> tally.sums.get(name))
             .start();
         return new Member(node, port);
     }
@@ -128,7 +129,7 @@ class RemoteTest {
         final List<Add> sink = new ArrayList<>();
         Feed.Position position = Feed.Position.after(index);
         while (sink.size() < count) {
-            final Feed<Add> feed = client.feed(position, 1 << 20, TIMEOUT).map(COMMANDS::decode);
+            final Feed<Add> feed = client.feed(position, 1 << 20, TIMEOUT).map(CODECS.commands()::decode);
             final Feed.Batch<Add> batch = (Feed.Batch<Add>) feed;
             batch.entries().forEach(entry -> sink.add(((Feed.Command<Add>) entry).command()));
             position = batch.next();
@@ -139,7 +140,7 @@ class RemoteTest {
     @Test
     void aClientSubmitsAndEveryReadingShowsIt() {
         assertNull(client.query(SUM, "ada", Reading.STALE, TIMEOUT));
-        try (CommandStream<Add, Long> stream = client.stream(COMMANDS, REPLIES, TIMEOUT)) {
+        try (CommandStream<Add, Long> stream = client.stream(CODECS, TIMEOUT)) {
             final CompletableFuture<SubmitOutcome<Long>> first = stream.submitAsync(new Add("ada", 5), TIMEOUT);
             final CompletableFuture<SubmitOutcome<Long>> second = stream.submitAsync(new Add("ada", 2), TIMEOUT);
             assertEquals(5, first.join().orElseThrow());

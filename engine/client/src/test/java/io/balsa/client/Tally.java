@@ -5,14 +5,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.typed.RecordCodec;
 import io.balsa.typed.TypedMachine;
 
 /** Keeps a sum for each name, and describes what its members and its clients share. */
 final class Tally implements TypedMachine<Tally.Add, Long, Tally.Sums> {
-    static final Codec<Add> COMMANDS = RecordCodec.of(Add.class).exact();
-    static final Codec<Long> REPLIES = Codec.LONG;
+    static final MachineCodecs<Add, Long> CODECS = RecordCodec.ofMachine(Tally.class);
     static final Query<String, Long> SUM = new Query<>("sum", Codec.STRING, Codec.LONG);
+    static final Codec<Add> COMMANDS = CODECS.commands();
+    static final Codec<Long> REPLIES = CODECS.replies();
 
     final Map<String, Long> sums = new TreeMap<>();
 

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -26,12 +25,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
         @Override
         protected Codecs<?, ?, ?> computeValue(Class<?> machine) {
-            final TypeFactory factory = Jackson.types();
-            final JavaType[] types = factory.findTypeParameters(factory.constructType(machine), TypedMachine.class);
-            if (types.length == 0 || Stream.of(types).anyMatch(JavaType::isJavaLangObject)) {
-                throw new IllegalArgumentException(machine.getName() + " must name its three types, as in"
-                    + " implements TypedMachine<Command, Reply, State>");
-            }
+            final JavaType[] types = RecordCodec.typesOf(machine);
             return new Codecs<>(new RecordCodec<>(types[0]), new RecordCodec<>(types[1]), new RecordCodec<>(types[2]));
         }
     };
@@ -68,6 +62,15 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     RecordCodec<C> commands() {
         return codecs.commands;
+    }
+
+    RecordGuard<C> guard() {
+        return new RecordGuard<>(codecs.commands, machine.getClass());
+    }
+
+    /** Returns the codec of the replies that clients get. */
+    Codec<R> sentReplies() {
+        return codecs.replies.exact();
     }
 
     /** Returns the codec of the replies that sessions keep. Its calls are part of {@link #apply}. */

@@ -7,10 +7,13 @@ import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +98,29 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
+     * Returns the {@linkplain #exact() exact} codecs of a machine's commands and replies, for its remote clients. Keep
+     * them: making them is slow. A client without the machine's class names an interface that extends
+     * {@link TypedMachine} with the same commands and replies.
+     *
+     * @throws IllegalArgumentException that names the component whose type cannot be stored
+     */
+    public static <C, R> MachineCodecs<C, R> ofMachine(Class<? extends TypedMachine<C, R, ?>> machine) {
+        final JavaType[] types = typesOf(machine);
+        return new MachineCodecs<>(new RecordCodec<C>(types[0]).exact(), new RecordCodec<R>(types[1]).exact());
+    }
+
+    /** Returns the types of a machine's commands, replies and state. */
+    static JavaType[] typesOf(Class<?> machine) {
+        final TypeFactory factory = Jackson.types();
+        final JavaType[] types = factory.findTypeParameters(factory.constructType(machine), TypedMachine.class);
+        if (types.length == 0 || Stream.of(types).anyMatch(JavaType::isJavaLangObject)) {
+            throw new IllegalArgumentException(machine.getName() + " must name its three types, as in"
+                + " implements TypedMachine<Command, Reply, State>");
+        }
+        return types;
+    }
+
+    /**
      * Returns the bytes of a value.
      *
      * @throws IllegalArgumentException that names the component which would not come back equal
@@ -113,7 +139,7 @@ public final class RecordCodec<T> implements Codec<T> {
      * those of a remote client, and the commands of a group from {@link Levels#EXACT_RECORDS} on.
      */
     public Codec<T> exact() {
-        return Codec.of(this::encodeExact, this::decode);
+        return Codec.of(this::encodeExact, this::decode, this::decodeStrictly);
     }
 
     /**
@@ -124,6 +150,35 @@ public final class RecordCodec<T> implements Codec<T> {
     @Override
     public T decode(byte[] bytes) {
         return decode(bytes, 0, bytes.length, new CborInput());
+    }
+
+    /**
+     * Decodes bytes from another process. In the former form too, they must be one well-formed value and nothing else.
+     *
+     * @throws IllegalArgumentException when they are damaged, or use what this program does not know
+     */
+    @Override
+    public T decodeStrictly(byte[] bytes) {
+        try {
+            if (!isExact(bytes)) {
+                requireOneItem(bytes);
+            }
+            return decode(bytes);
+        } catch (StackOverflowError e) {
+            throw new IllegalArgumentException(name + " cannot be read: its values are nested too deep", e);
+        }
+    }
+
+    private void requireOneItem(byte[] bytes) {
+        try {
+            CborItems.depthOf(bytes);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(name + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    static boolean isExact(byte[] bytes) {
+        return bytes.length > 0 && bytes[0] == (byte) Cbor.MARK;
     }
 
     /**

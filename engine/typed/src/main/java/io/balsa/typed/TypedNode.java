@@ -13,11 +13,13 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Feed;
+import io.balsa.raft.GuardedNode;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -29,17 +31,22 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the commands
  * @param <R> the replies
  */
-public final class TypedNode<C, R> implements AutoCloseable {
+public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
 
     private final BalsaNode member;
+    /** Takes only the bytes that this class has just encoded. */
     private final RaftNode<R> node;
+    private final RaftNode<R> guarded;
+    private final Codec<R> replies;
     private final CommandGate<C, R> commands;
     private final RecordCodec<C> commandCodec;
 
     private TypedNode(BalsaNode member, RaftNode<R> node, EncodedMachine<C, R, ?> machine) {
         this.member = member;
         this.node = node;
+        guarded = node.guardedBy(machine.guard());
+        replies = machine.sentReplies();
         commands = new CommandGate<>(node, machine);
         commandCodec = machine.commands();
     }
@@ -149,9 +156,19 @@ public final class TypedNode<C, R> implements AutoCloseable {
         return BackupFile.save(node, member, file, timeout);
     }
 
-    /** Returns the node, for status, listeners and members. Proposing raw bytes through it can stop every member. */
+    /**
+     * Returns the node, for status, listeners and members. It decodes raw commands on the caller's thread, and throws
+     * {@link IllegalArgumentException} for bytes that are no command of the machine. Until it knows that the group has
+     * level 4, it logs a command of the exact form in the former one, and refuses it if that would lose a value.
+     */
+    @Override
     public RaftNode<R> raft() {
-        return node;
+        return guarded;
+    }
+
+    @Override
+    public Codec<R> replies() {
+        return replies;
     }
 
     /** As {@link RaftNode#stop}: commands under way get their outcomes, and another member leads. */

@@ -86,7 +86,13 @@ public final class CommandDesk<R extends @Nullable Object> {
     }
 
     private CompletableFuture<Result> submit(CommandId first, List<byte[]> batch) {
-        final List<CompletableFuture<SubmitOutcome<R>>> outcomes = member.submitInOrder(first, batch, timeout);
+        final List<CompletableFuture<SubmitOutcome<R>>> outcomes;
+        try {
+            outcomes = member.submitInOrder(first, batch, timeout);
+        } catch (IllegalArgumentException refusal) { // of the node's own guard
+            throw new RaftException("a command cannot be read, which ends the stream: " + refusal.getMessage(),
+                refusal);
+        }
         return outcomes.getLast() // mostly the others have ended before it, and need no action of their own
             .thenCompose(last -> CompletableFuture.allOf(
                 outcomes.stream().filter(outcome -> !outcome.isDone()).toArray(CompletableFuture<?>[]::new)))
@@ -108,7 +114,8 @@ public final class CommandDesk<R extends @Nullable Object> {
                 + " allows " + maxCommandBytes + ENDS);
         }
         try {
-            Objects.requireNonNull(commands.decode(command.clone()), "it is null"); // a codec may change its input
+            // A codec may change its input.
+            Objects.requireNonNull(commands.decodeStrictly(command.clone()), "it is null");
         } catch (RuntimeException | StackOverflowError e) {
             throw new RaftException("a command cannot be read (" + e + ")" + ENDS, e);
         }

@@ -1,0 +1,18 @@
+package io.balsa.raft;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps commands out of the log that the state machine cannot read; see {@link RaftNode#guardedBy}. */
+@NullMarked
+@FunctionalInterface
+public interface CommandGuard {
+    /**
+     * Checks a command on the caller's thread. Many threads may call it at once.
+     *
+     * @param command a copy of the caller's bytes
+     * @param level   the group has at least this {@linkplain io.balsa.raft.spi.Levels level} when the command is logged
+     * @return the bytes to log: {@code command}, or the same command in a form that suits the level
+     * @throws IllegalArgumentException to refuse it, in one line that says what to do
+     */
+    byte[] admit(byte[] command, int level);
+}

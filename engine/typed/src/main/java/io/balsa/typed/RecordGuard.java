@@ -1,0 +1,50 @@
+package io.balsa.typed;
+
+import io.balsa.raft.CommandGuard;
+import io.balsa.raft.spi.Levels;
+
+/** Admits the bytes that a typed machine reads as a command, in a form that every member of the group can read. */
+final class RecordGuard<C> implements CommandGuard {
+    /** Jackson needs much stack for each level, and may have less of it in the loop than in the caller's thread. */
+    private static final int DEEPEST_FORMER = 100;
+    /** The reason may quote the sender's bytes. */
+    private static final int LONGEST_REASON = 200;
+
+    private final RecordCodec<C> codec;
+    private final String machine;
+
+    RecordGuard(RecordCodec<C> codec, Class<?> machine) {
+        this.codec = codec;
+        this.machine = machine.getSimpleName().isEmpty() ? machine.getName() : machine.getSimpleName();
+    }
+
+    @Override
+    public byte[] admit(byte[] bytes, int level) {
+        final C command = read(bytes);
+        if (RecordCodec.isExact(bytes)) {
+            return level >= Levels.EXACT_RECORDS ? bytes : codec.encodeFormer(command, true);
+        }
+        return level >= Levels.EXACT_RECORDS && CborItems.depthOf(bytes) > DEEPEST_FORMER ? codec.encodeExact(command)
+            : bytes;
+    }
+
+    private C read(byte[] bytes) {
+        final C command;
+        try {
+            command = codec.decodeStrictly(bytes);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(refusal(String.valueOf(e.getMessage())), e);
+        }
+        if (command == null) {
+            throw new IllegalArgumentException(refusal("it is null"));
+        }
+        return command;
+    }
+
+    private String refusal(String reason) {
+        final String line = reason.substring(0, Math.min(reason.length(), LONGEST_REASON))
+            .replaceFirst("; run the version .*", "").replaceAll("\\R|\\p{Cntrl}", " ");
+        return "the bytes are no command of " + machine + " (" + line + "): write them with RecordCodec.ofMachine("
+            + machine + ".class), or first run the sender's version on all members";
+    }
+}
