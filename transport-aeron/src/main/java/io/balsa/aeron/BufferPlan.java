@@ -169,7 +169,7 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
         return DRIVER_FILES + 2L * peers * (log(CONTROL_TERM) + log(appendTerm) + log(profile.snapshotTerm));
     }
 
-    private static long log(int term) {
+    static long log(int term) {
         return 3L * term + LOG_METADATA;
     }
 }

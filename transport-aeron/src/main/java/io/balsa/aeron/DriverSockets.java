@@ -50,9 +50,9 @@ final class DriverSockets {
         flows.installIn(driver);
     }
 
-    /** Admits only so many senders from now on. */
-    void capConnections(int most) {
-        cap = Optional.of(new ConnectionCap(flows, most));
+    /** Admits only so many senders from now on, and only while they have room. */
+    void capConnections(int most, ClientRoom room) {
+        cap = Optional.of(new ConnectionCap(flows, most, room));
     }
 
     boolean admits(SetupFlyweight setup) {

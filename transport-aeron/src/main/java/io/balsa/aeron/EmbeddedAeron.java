@@ -68,6 +68,12 @@ final class EmbeddedAeron implements AutoCloseable {
     }
 
     static EmbeddedAeron launch(Optional<LinkFaults> faults, Gates gates, BufferDirectory directory, Tuning tuning) {
+        return launch(faults, gates, directory, tuning, false);
+    }
+
+    /** Starts a driver, which is a {@link SparseDriver} if it has few connections. */
+    static EmbeddedAeron launch(Optional<LinkFaults> faults, Gates gates, BufferDirectory directory, Tuning tuning,
+                                boolean isSparse) {
         final TransportThreads threads = tuning.threads();
         final Errors errors = new Errors(new Shortage(directory.path(), threads::warn),
             new SendTrouble(threads::warn), new RemovedFolders(directory, threads::warn));
@@ -86,7 +92,10 @@ final class EmbeddedAeron implements AutoCloseable {
             driver = MediaDriver.launch(driverContext);
             gates.follow(driverContext.nanoClock());
             flows.onLaunched(driverContext);
-            allocateLossReport(directory);
+            if (isSparse) {
+                SparseDriver.thin(driverContext);
+            }
+            allocateLossReport(directory, isSparse);
             clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
             return new EmbeddedAeron(directory, driver, Aeron.connect(clientContext), errors, sockets);
         } catch (IOException | RuntimeException | InternalError e) {
@@ -246,10 +255,10 @@ final class EmbeddedAeron implements AutoCloseable {
     }
 
     /** The driver maps this file sparse and writes to it when datagrams are lost: its pages must exist by then. */
-    private static void allocateLossReport(BufferDirectory directory) throws IOException {
+    private static void allocateLossReport(BufferDirectory directory, boolean isSparse) throws IOException {
         final File report = LossReportUtil.file(directory.ofDriver().toString());
         try (RandomAccessFile file = new RandomAccessFile(report, "rw")) {
-            file.write(new byte[Math.toIntExact(file.length())]);
+            file.write(new byte[isSparse ? SparseDriver.REPORT_BYTES : Math.toIntExact(file.length())]);
         }
     }
 

@@ -16,6 +16,8 @@ public record Endpoint(String host, int port) {
     /** What {@link java.net.InetAddress} asks no name server for. */
     private static final Pattern NUMERIC =
         Pattern.compile(BYTE + "(\\." + BYTE + "){3}|[0-9a-fA-F:][^:]*:.*");
+    /** A port, a separator, and more. */
+    private static final Pattern LIST = Pattern.compile(":\\d+[,;\\s].*:");
 
     public Endpoint {
         if (host.isBlank() || host.indexOf('|') >= 0 || host.indexOf('?') >= 0) {
@@ -33,6 +35,10 @@ public record Endpoint(String host, int port) {
      */
     public static Endpoint parse(String text) {
         final int colon = text.lastIndexOf(':');
+        if (LIST.matcher(text).find()) {
+            throw new IllegalArgumentException("address: one host:port, not the list '" + text + "'; give each "
+                + "address as a string of its own");
+        }
         if (colon < 1) {
             throw new IllegalArgumentException("address: host:port, not '" + text + "'");
         }

@@ -18,11 +18,12 @@ final class Flows {
     final LogAllocator allocator;
     final TransportThreads threads;
     private final Predicate<InetAddress> isOnThisHost;
-    private final long growthLimit;
+    private long growthLimit;
     private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
     private final Long2ObjectHashMap<ReceiveFlow> receiving = new Long2ObjectHashMap<>();
     /** Waits for its publication, which an invoked driver makes or refuses within the same call. */
     private SendFlow initialized;
+    private int publications;
     private AtomicCounter mappedBytes;
     private volatile int longestWanted = TermLengths.LONGEST;
 
@@ -59,6 +60,15 @@ final class Flows {
         return TermLengths.fitting(growthLimit - mappedBytes.get());
     }
 
+    long mappedBytes() {
+        return mappedBytes.get();
+    }
+
+    /** Lets terms grow only within so many bytes beyond those that are mapped now. */
+    void growAtMostBy(long bytes) {
+        growthLimit = mappedBytes.get() + Math.min(growthLimit - mappedBytes.get(), bytes);
+    }
+
     /** Keeps publications to a term beyond which no receiver goes, however much memory it has. Any thread. */
     void wantAtMost(int term) {
         longestWanted = term;
@@ -87,11 +97,16 @@ final class Flows {
         return receiving.size();
     }
 
+    int publications() {
+        return publications;
+    }
+
     void onInitialized(SendFlow flow) {
         initialized = flow;
     }
 
     void add(NetworkPublication publication, NetworkPath path) {
+        publications++;
         if (initialized != null && initialized.sessionId() == publication.sessionId()) {
             initialized.attach(publication, path);
             sending.put(publication.sessionId(), initialized);
@@ -100,6 +115,7 @@ final class Flows {
     }
 
     void remove(NetworkPublication publication) {
+        publications--;
         final SendFlow flow = sending.remove(publication.sessionId());
         if (flow != null) {
             flow.detach();

@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.Trees;
@@ -70,11 +69,16 @@ final class LinkDirectory implements AutoCloseable {
     }
 
     /** Starts a driver in the folder. */
-    EmbeddedAeron launch(BufferPlan plan, Gates gates, EmbeddedAeron.Tuning tuning) {
+    EmbeddedAeron launch(BufferPlan plan, LinkRole role, EmbeddedAeron.Tuning tuning) {
         final long growthLimit =
             plan.growthLimit(false, BufferDirectory.freeBytes(folder.getParent()), MemoryLimit.besideHeap());
-        return EmbeddedAeron.launch(Optional.empty(), gates,
-            new BufferDirectory(folder, plan, growthLimit, plan.describe()), tuning);
+        return EmbeddedAeron.launch(Optional.empty(), role.gates(),
+            new BufferDirectory(folder, plan, growthLimit, plan.describe()), tuning, role.isClient());
+    }
+
+    /** Returns the room that a port's clients have here. */
+    ClientRoom room(long mostBytes) {
+        return ClientRoom.of(folder.getParent(), mostBytes, folder.getParent().toFile()::getUsableSpace);
     }
 
     /** Gives the name up. The driver has ended, and has removed its folder. */

@@ -10,11 +10,24 @@ import java.util.function.LongSupplier;
  * @param assuredBytes what each may take, whatever the others do
  * @param bytesOfOne   what one may take
  * @param bytesOfAll   what all may take before each is held to the assured bytes
+ * @param bufferBytes  what the files of all connections may take
  */
-record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
+record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll, long bufferBytes) {
     /** For the processes of one cluster, which trust each other. */
     static final LinkLimits NONE = new LinkLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
     static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * RequestLink.MAX_MESSAGE, 64 << 20);
+
+    LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
+        this(connections, assuredBytes, bytesOfOne, bytesOfAll, RequestLink.DEFAULT_BUFFER_BYTES);
+    }
+
+    LinkLimits withBufferBytes(long bytes) {
+        final long least = 2 * ConnectionCap.SHORTEST_LOG;
+        if (bytes < least) {
+            throw new IllegalArgumentException("maxBufferBytes: at least " + least + " for one client, not " + bytes);
+        }
+        return new LinkLimits(connections, assuredBytes, bytesOfOne, bytesOfAll, bytes);
+    }
 
     /** Returns whether one sender, which holds so many bytes, may take more. */
     boolean allows(long held, long more, LongSupplier heldByAll) {

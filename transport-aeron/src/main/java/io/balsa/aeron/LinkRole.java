@@ -36,6 +36,10 @@ record LinkRole(Gates gates, int stream, Optional<ClientKeys> keys, LinkLimits l
         return Gates.forClientKeys(keyName, ports, TransportThreads.UNNAMED::warn);
     }
 
+    boolean isClient() {
+        return !isPort() && stream != RequestLink.STREAM_ID;
+    }
+
     boolean isPort() {
         return !limits.equals(LinkLimits.NONE);
     }

@@ -44,6 +44,8 @@ public final class RequestLink implements AutoCloseable {
     public static final int MAX_MESSAGE = 4 << 20;
     /** Within {@link #open}: any free port. */
     public static final int ANY_PORT = 0;
+    /** The bytes that the buffers of all clients may take at a port, unless it is given another bound. */
+    public static final long DEFAULT_BUFFER_BYTES = 256 << 20;
 
     static final int STREAM_ID = 1101;
     /** Between two attempts at what a peer has not taken. */
@@ -90,7 +92,7 @@ public final class RequestLink implements AutoCloseable {
         this.names = names;
         this.giveUpNs = giveUpNs;
         if (role.isPort()) {
-            aeron.sockets().capConnections(role.limits().connections());
+            aeron.sockets().capConnections(role.limits().connections(), directory.room(role.limits().bufferBytes()));
         }
         streams = new LinkStreams(aeron, own, role.stream(), new Arrivals());
         address = streams.awaitSocket();
@@ -140,7 +142,20 @@ public final class RequestLink implements AutoCloseable {
      */
     public static RequestLink openForClients(String host, int port, Path base, Optional<ClientKeys> keys,
                                              ClientHandler handler) {
-        return open(host, port, base, LinkRole.port(keys, LinkLimits.OF_CLIENTS, handler), InetAddress::getByName,
+        return openForClients(host, port, base, DEFAULT_BUFFER_BYTES, keys, handler);
+    }
+
+    /**
+     * Opens a client port whose clients' buffers take at most so many bytes in {@code base}. Whatever that bound, they
+     * leave half of the room that is free there now, up to 128 MiB. A client beyond either limit gets no answer.
+     *
+     * @throws IllegalArgumentException when the bytes hold no client
+     * @see #openForClients(String, int, Path, Optional, ClientHandler)
+     */
+    public static RequestLink openForClients(String host, int port, Path base, long maxBufferBytes,
+                                             Optional<ClientKeys> keys, ClientHandler handler) {
+        final LinkLimits limits = LinkLimits.OF_CLIENTS.withBufferBytes(maxBufferBytes);
+        return open(host, port, base, LinkRole.port(keys, limits, handler), InetAddress::getByName,
             EmbeddedAeron.Tuning.NONE);
     }
 
@@ -187,7 +202,7 @@ public final class RequestLink implements AutoCloseable {
 
     private static RequestLink open(LinkDirectory directory, LinkRole role, BufferPlan plan, InetSocketAddress own,
                                     AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
-        final EmbeddedAeron aeron = directory.launch(plan, role.gates(), tuning);
+        final EmbeddedAeron aeron = directory.launch(plan, role, tuning);
         try {
             final RequestLink link = new RequestLink(directory, role, plan, aeron, own, names, tuning.giveUpNs());
             link.thread.start();

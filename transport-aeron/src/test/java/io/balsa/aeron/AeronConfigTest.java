@@ -111,6 +111,13 @@ class AeronConfigTest {
         assertThrows(IllegalArgumentException.class, () -> Endpoint.parse(text));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a:1,b:2", "a:1, b:2", "a:1 b:2", "a:1;b:2", "[::1]:1,[::1]:2"})
+    void aListInOneStringIsCalledAList(String text) {
+        assertEquals("address: one host:port, not the list '" + text + "'; give each address as a string of its own",
+            assertThrows(IllegalArgumentException.class, () -> Endpoint.parse(text)).getMessage());
+    }
+
     private static void assertRefused(String why, Runnable construction) {
         final String message = assertThrows(IllegalArgumentException.class, construction::run).getMessage();
         assertTrue(message.contains(why), message);

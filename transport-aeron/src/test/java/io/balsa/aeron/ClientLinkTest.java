@@ -220,8 +220,30 @@ final class ClientLinkTest {
     }
 
     @Test
+    void aClientTakesAboutThreeMebibytesAndCarriesTheLongestMessage() throws Exception {
+        final RequestLink port = port(ClientKeys.parse(BOTH), ECHO);
+        final Path own = dir.resolve("own");
+        links.add(RequestLink.openAsClient(HOST, own, Optional.of(ADA), new Patient()));
+        assertEquals(RequestLink.MAX_MESSAGE,
+            links.getLast().ask(port.address(), new byte[RequestLink.MAX_MESSAGE], PATIENCE).join().length);
+        final Process du = new ProcessBuilder("du", "-sk", own.toString()).start();
+        final String kibibytes = new String(du.getInputStream().readAllBytes(), UTF_8).split("\\s", 2)[0];
+        assertTrue(Integer.parseInt(kibibytes) < 3_500, kibibytes);
+    }
+
+    @Test
+    void aClientBeyondTheBytesIsServedOnceAnotherHasLeft() throws Exception {
+        assertThrows(IllegalArgumentException.class, () -> LinkLimits.OF_CLIENTS.withBufferBytes(1000));
+        assertServesOneAtATime(LinkLimits.OF_CLIENTS.withBufferBytes(3 * ConnectionCap.SHORTEST_LOG));
+    }
+
+    @Test
     void aClientBeyondTheCapIsServedOnceAnotherHasLeft() throws Exception {
-        final RequestLink port = limitedPort(new LinkLimits(1, 1 << 16, 1 << 16, 1 << 16), this::tellGrant);
+        assertServesOneAtATime(new LinkLimits(1, 1 << 16, 1 << 16, 1 << 16));
+    }
+
+    private void assertServesOneAtATime(LinkLimits limits) throws Exception {
+        final RequestLink port = limitedPort(limits, this::tellGrant);
         final RequestLink first = client(ADA);
         final RequestLink second = client(BOB);
         ask(first, port, "first");

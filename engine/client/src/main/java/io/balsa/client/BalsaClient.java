@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,7 @@ public final class BalsaClient implements AutoCloseable {
         private final List<Endpoint> addresses;
         private String group = Storage.DEFAULT_GROUP_NAME;
         private Optional<ClientKey> key = Optional.empty();
+        private Path bufferDirectory = AeronConfig.defaultDirectoryBase();
 
         private Builder(List<String> addresses) {
             this.addresses = addresses.stream().map(Endpoint::parse).toList();
@@ -81,12 +83,21 @@ public final class BalsaClient implements AutoCloseable {
         }
 
         /**
+         * Says where the client makes the folder for its buffers; by default in {@code /dev/shm}. They take about
+         * 3 MiB, and 12 MiB while it opens. A directory on disk is slower.
+         */
+        public Builder bufferDirectory(Path directory) {
+            bufferDirectory = Objects.requireNonNull(directory, "directory");
+            return this;
+        }
+
+        /**
          * Opens the client's socket. The first call contacts the members.
          *
          * @throws TransportException when this host has no room for the buffers
          */
         public BalsaClient open() {
-            final RequestLink link = RequestLink.openAsClient(ownHost(), AeronConfig.defaultDirectoryBase(), key);
+            final RequestLink link = RequestLink.openAsClient(ownHost(), bufferDirectory, key);
             try {
                 return new BalsaClient(new ClientRunner(link, addresses, group));
             } catch (RuntimeException | Error e) {

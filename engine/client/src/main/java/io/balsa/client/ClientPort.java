@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,6 +60,8 @@ public final class ClientPort implements AutoCloseable {
         private final Endpoint address;
         private final Map<RaftNode<?>, Offers> nodes = new LinkedHashMap<>();
         private Optional<ClientKeys> keys = Optional.empty();
+        private Path bufferDirectory = AeronConfig.defaultDirectoryBase();
+        private long maxBufferBytes = RequestLink.DEFAULT_BUFFER_BYTES;
 
         /** What a node offers beside the feed. */
         private static final class Offers {
@@ -76,6 +79,25 @@ public final class ClientPort implements AutoCloseable {
          */
         public Builder keys(ClientKeys admitted) {
             keys = Optional.of(admitted);
+            return this;
+        }
+
+        /**
+         * Says where the port makes the folder for its buffers; by default in {@code /dev/shm}. They take 12 MiB, and
+         * 0.4 MiB for each client. A directory on disk is slower.
+         */
+        public Builder bufferDirectory(Path directory) {
+            bufferDirectory = Objects.requireNonNull(directory, "directory");
+            return this;
+        }
+
+        /**
+         * Bounds the buffers of all clients together; by default to 256 MiB. Whatever the bound, clients leave Raft
+         * half of the room that is free when the port starts, up to 128 MiB. A client beyond either limit gets no
+         * answer until others leave, and the port logs one line.
+         */
+        public Builder maxBufferBytes(long bytes) {
+            maxBufferBytes = bytes;
             return this;
         }
 
@@ -153,7 +175,7 @@ public final class ClientPort implements AutoCloseable {
             }
             final Dispatcher dispatcher = new Dispatcher(groups);
             return new ClientPort(RequestLink.openForClients(address.host(), address.port(),
-                AeronConfig.defaultDirectoryBase(), keys,
+                bufferDirectory, maxBufferBytes, keys,
                 (grant, request, reply) -> dispatcher.onRequest(grant, request, reply::send)), admins);
         }
 

@@ -1,0 +1,31 @@
+package io.balsa.aeron;
+
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+
+/**
+ * Says how much of a file system the clients of one port may take. Raft makes a peer's buffers when that peer connects,
+ * so room must stay free for members that are down now.
+ *
+ * @param place     where the port's buffers are
+ * @param mostBytes for all clients together
+ * @param keptFree  bytes that clients leave free there
+ * @param freeBytes looks at the file system
+ */
+record ClientRoom(Path place, long mostBytes, long keptFree, LongSupplier freeBytes) {
+    /** Leaves half of what is free now, and at most what a member with the larger profile takes. */
+    static ClientRoom of(Path place, long mostBytes, LongSupplier freeBytes) {
+        final long free = freeBytes.getAsLong();
+        return new ClientRoom(place, mostBytes, Math.min(free / 2, Profile.BULK.budget), freeBytes);
+    }
+
+    /** Returns the bytes that are left within the bound, when the clients have taken so many. */
+    long leftInBound(long taken) {
+        return mostBytes - taken;
+    }
+
+    /** Returns the bytes that clients may still take of the file system; it costs a system call. */
+    long leftInPlace() {
+        return freeBytes.getAsLong() - keptFree;
+    }
+}
