@@ -50,9 +50,12 @@ public sealed interface Feed<C> {
     }
 
     /**
-     * Says how far a consumer has come. It is valid at all members, and over their restarts.
+     * Says how far a consumer has come. It is valid at all members, and over their restarts. Store its three
+     * numbers as a batch gave them.
      *
-     * @param clusterId the group's {@link RaftStatus#clusterId()}, or 0 for any
+     * @param clusterId names the history: the {@linkplain io.balsa.raft.spi.Membership#founding() id of the founding},
+     *                  or 0 for any. Until the group has that id, it is {@link RaftStatus#clusterId()}, which stays
+     *                  valid and matches every founding under that cluster id
      * @param index     the last entry of the log that is dealt with
      * @param term      that entry's term, or 0 for any
      */
@@ -78,7 +81,10 @@ public sealed interface Feed<C> {
         /** Returns its index in the log. Indexes rise, and leave out the entries that the machine did not see. */
         long index();
 
-        /** Returns its term. With the index and the batch's cluster it makes the position just behind this entry. */
+        /**
+         * Returns its term. The position just behind this entry is made of the batch's {@code next().clusterId()}, the
+         * index and the term.
+         */
         long term();
     }
 

@@ -19,6 +19,7 @@ import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.SnapshotPace;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -31,21 +32,13 @@ import io.balsa.raft.spi.VoteStore;
  *
  * <pre>{@code
  * Restore.Group group = Restore.of(file, members).into(Map.of(0, dir));
- * BalsaNode.of(0, members, dir).clusterId(group.clusterId()).start(new Tally());
+ * BalsaNode.of(0, members, dir).cluster("orders").clusterId(group.clusterId()).start(new Tally());
  * }</pre>
  *
  * <p>The cluster id follows from the backup, the members and a random number, so members of the old group, of another
  * backup or of a later restore cannot join by mistake.
  */
 public final class Restore {
-    /**
-     * A session's id is the index of the entry that opened it. The group that was backed up may have gone on and opened
-     * sessions since, and so may others restored from the same file: their clients must not meet a session of other
-     * clients under their own number here. So each restored group counts on from a number of its own, far above what
-     * the others will come to.
-     */
-    private static final long INDEXES_APART = 1_000_000_000_000L;
-    private static final int PLACES = 1_000;
     private static final int COPY_BYTES = 64 << 10;
 
     private final Path file;
@@ -154,8 +147,7 @@ public final class Restore {
     private Group groupOf(SnapshotCopy backup, long number) {
         final long clusterId = BalsaNode.idOf(Long.toHexString(namedId) + " from "
             + Long.toHexString(backup.snapshot().contentHash()) + " by " + Long.toHexString(number));
-        final long index = Math.addExact(backup.snapshot().index(),
-            INDEXES_APART * (1 + Math.floorMod(clusterId, PLACES)));
+        final long index = Math.addExact(backup.snapshot().index(), Foundings.indexShift(clusterId));
         return new Group(clusterId, index, backup.snapshot().term(), number);
     }
 
@@ -190,9 +182,11 @@ public final class Restore {
      */
     private Membership.Entry configuration(Group group, SnapshotCopy backup) {
         final int level = backup.membership().map(entry -> entry.membership().level()).orElse(Levels.MEMBERS);
-        return new Membership.Entry(group.index(), new Membership(level, members.entrySet().stream()
+        final Membership founders = new Membership(level, members.entrySet().stream()
             .map(member -> new Membership.Member(member.getKey(), true, false, false, Membership.ANY_STORE,
                 member.getValue()))
-            .toList()));
+            .toList());
+        return new Membership.Entry(group.index(), level < Levels.FOUNDING ? founders
+            : founders.withFounding(Foundings.idOf(group.clusterId(), group.clusterId() ^ group.index())));
     }
 }

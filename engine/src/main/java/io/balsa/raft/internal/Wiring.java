@@ -19,6 +19,7 @@ import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Checkpoints;
 import io.balsa.raft.internal.apply.Clocks;
 import io.balsa.raft.internal.apply.ClusterTime;
+import io.balsa.raft.internal.apply.FeedOrigin;
 import io.balsa.raft.internal.apply.Feeds;
 import io.balsa.raft.internal.apply.Looks;
 import io.balsa.raft.internal.apply.MarkedState;
@@ -64,6 +65,7 @@ import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
@@ -237,8 +239,11 @@ public final class Wiring<R> {
         final Upgrades upgrades = new Upgrades(config, core, log, links, credentials, isFounder);
         final String address = transport.addressOf(config.nodeId());
         final Seats seats = new Seats(core, configurations, links, credentials, config.electionTimeout().toNanos());
+        // The store's id is random. The boot and the time tell copies of one directory apart.
+        final long chance = StateHash.of(StateHash.of(identity.storeId(), storage.boot()), nowNs);
         registrar = new Registrar(core, configurations, links, credentials, seats, addresses,
-            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades);
+            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades,
+            Foundings.idOf(identity.clusterId(), chance));
         time = applier.call() instanceof TimedCall<R> call
             ? Optional.of(new ClusterTime(core, configurations, upgrades, log, applier, call,
                 new Clocks(core, links, outbox, (Timed) stateMachine, () -> this.nowNs, config),
@@ -271,7 +276,9 @@ public final class Wiring<R> {
             submissions = null;
             streams = null;
         }
-        feeds = new Feeds(identity.clusterId(), config.maxPending(), core, log, applier, stateMachine);
+        final FeedOrigin feedOrigin = new FeedOrigin(identity.clusterId(), core, configurations,
+            () -> looks.ask(() -> true, Reading.ANYWHERE, proposals));
+        feeds = new Feeds(feedOrigin, config.maxPending(), core, log, applier, stateMachine);
         effects.answerTo(proposals, reads);
         handOvers = new HandOvers(core);
         final ForwardedChanges passedOn =

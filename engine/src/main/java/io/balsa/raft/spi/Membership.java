@@ -18,6 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  | version 1 | level 1 | count 2 | members, by id |
  *  member:     | id 2 | roles 1 | store 8 | length 2 | address, UTF-8 |
  *  version 3 ends with | lease, ms 4 | priority 1, for each member |
+ *  from level 8 on, every version ends with | founding 8 |
  * </pre>
  *
  * {@code roles} adds up 1 for {@link Member#votes}, 2 for {@link Member#voted} and 4 for {@link Member#willVote}.
@@ -27,12 +28,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>This record and {@link Member} hold a group's settings and may gain components, so they do not suit record
  * patterns. Store a membership with {@link #encode}, which omits nothing.
  *
- * @param level   which messages and formats all members know, see {@link Levels}
- * @param members 63 at most
- * @param lease   how long a member that has heard the leader helps to elect no other, in whole milliseconds; zero for a
- *                group without leases
+ * @param level    which messages and formats all members know, see {@link Levels}
+ * @param members  63 at most
+ * @param lease    how long a member that has heard the leader helps to elect no other, in whole milliseconds; zero for
+ *                 a group without leases
+ * @param founding the random id that the group gets with {@link Levels#FOUNDING} and then keeps, or
+ *                 {@link #NO_FOUNDING}. It differs between groups that were founded under one cluster id
  */
-public record Membership(int level, List<Member> members, Duration lease) {
+public record Membership(int level, List<Member> members, Duration lease, long founding) {
     /**
      * Level 2, the highest of the versions that had no other name for it.
      *
@@ -44,6 +47,8 @@ public record Membership(int level, List<Member> members, Duration lease) {
     public static final int MOST_MEMBERS = 63;
     /** Matches any store, for a member whose store is still unknown. */
     public static final long ANY_STORE = 0;
+    /** Stands for the id of the founding while the group has none. */
+    public static final long NO_FOUNDING = 0;
 
     private static final int FIRST_VERSION = 1;
     private static final int LAST_LEVEL_OF_FIRST_VERSION = 2;
@@ -68,11 +73,18 @@ public record Membership(int level, List<Member> members, Duration lease) {
             "lease: zero or whole milliseconds, below 24 days, not " + lease);
         require(level >= Levels.LEADER_POLICY || !hasPolicy(members, lease),
             "a lease or a priority needs level " + Levels.LEADER_POLICY + ", not " + level);
+        require(level >= Levels.FOUNDING || founding == NO_FOUNDING,
+            "the id of a founding needs level " + Levels.FOUNDING + ", not " + level);
+    }
+
+    /** Lists the members of a group whose founding has no id. */
+    public Membership(int level, List<Member> members, Duration lease) {
+        this(level, members, lease, NO_FOUNDING);
     }
 
     /**
-     * Lists the members of a group without leases. To copy a membership, use {@link #withMembers} or
-     * {@link #withLevel}, which keep the lease.
+     * Lists the members of a group without leases. To copy a membership, use the {@code with} methods, which keep the
+     * lease and the founding.
      */
     public Membership(int level, List<Member> members) {
         this(level, members, Duration.ZERO);
@@ -154,12 +166,26 @@ public record Membership(int level, List<Member> members, Duration lease) {
 
     /** Returns the same members at another level. */
     public Membership withLevel(int newLevel) {
-        return new Membership(newLevel, members, lease);
+        return new Membership(newLevel, members, lease, newLevel < Levels.FOUNDING ? NO_FOUNDING : founding);
     }
 
-    /** Returns other members at the same level and with the same lease. */
+    /** Returns other members with the same level, lease and founding. */
     public Membership withMembers(List<Member> newMembers) {
-        return new Membership(level, newMembers, lease);
+        return new Membership(level, newMembers, lease, founding);
+    }
+
+    /** Returns the same members with another lease. */
+    public Membership withLease(Duration newLease) {
+        return new Membership(level, members, newLease, founding);
+    }
+
+    /** Returns the same members with another id of their founding. */
+    public Membership withFounding(long newFounding) {
+        return new Membership(level, members, lease, newFounding);
+    }
+
+    private static int foundingBytes(int level) {
+        return level >= Levels.FOUNDING ? Long.BYTES : 0;
     }
 
     private static boolean hasPolicy(List<Member> members, Duration lease) {
@@ -169,7 +195,7 @@ public record Membership(int level, List<Member> members, Duration lease) {
     public byte[] encode() {
         final int version =
             hasPolicy(members, lease) ? VERSION : level <= LAST_LEVEL_OF_FIRST_VERSION ? FIRST_VERSION : PLAIN_VERSION;
-        int length = HEADER + (version == VERSION ? Integer.BYTES + members.size() : 0);
+        int length = HEADER + (version == VERSION ? Integer.BYTES + members.size() : 0) + foundingBytes(level);
         for (final Member member : members) {
             length += FIXED_MEMBER + member.address.getBytes(StandardCharsets.UTF_8).length;
         }
@@ -192,6 +218,9 @@ public record Membership(int level, List<Member> members, Duration lease) {
             for (int i = 0; i < members.size(); i++) {
                 bytes.putByte(at + Integer.BYTES + i, (byte) members.get(i).priority);
             }
+        }
+        if (level >= Levels.FOUNDING) {
+            bytes.putLong(length - Long.BYTES, founding, ORDER);
         }
         return bytes.byteArray();
     }
@@ -220,11 +249,14 @@ public record Membership(int level, List<Member> members, Duration lease) {
         final int count = bytes.getShort(offset + 2, ORDER) & 0xFFFF;
         require(count <= MOST_MEMBERS, "members: at most " + MOST_MEMBERS + ", not " + count);
         final List<Member> members = new ArrayList<>();
+        final int end = offset + length - foundingBytes(level);
         int at = offset + HEADER;
+        requireWhole(at <= end);
+        final long founding = level >= Levels.FOUNDING ? bytes.getLong(end, ORDER) : NO_FOUNDING;
         for (int i = 0; i < count; i++) {
-            requireWhole(offset + length - at >= FIXED_MEMBER);
+            requireWhole(end - at >= FIXED_MEMBER);
             final int addressLength = bytes.getShort(at + 11, ORDER) & 0xFFFF;
-            requireWhole(addressLength <= Math.min(LONGEST_ADDRESS, offset + length - at - FIXED_MEMBER));
+            requireWhole(addressLength <= Math.min(LONGEST_ADDRESS, end - at - FIXED_MEMBER));
             final int roles = bytes.getByte(at + 2);
             members.add(new Member(bytes.getShort(at, ORDER) & 0xFFFF, (roles & VOTES) != 0, (roles & VOTED) != 0,
                 (roles & WILL_VOTE) != 0, bytes.getLong(at + 3, ORDER),
@@ -232,14 +264,14 @@ public record Membership(int level, List<Member> members, Duration lease) {
             at += FIXED_MEMBER + addressLength;
         }
         if (bytes.getByte(offset) < VERSION) {
-            requireWhole(at == offset + length);
-            return new Membership(level, members);
+            requireWhole(at == end);
+            return new Membership(level, members, Duration.ZERO, founding);
         }
-        requireWhole(at + Integer.BYTES + count == offset + length);
+        requireWhole(at + Integer.BYTES + count == end);
         for (int i = 0; i < count; i++) {
             members.set(i, members.get(i).withPriority(bytes.getByte(at + Integer.BYTES + i) & 0xFF));
         }
-        return new Membership(level, members, Duration.ofMillis(bytes.getInt(at, ORDER)));
+        return new Membership(level, members, Duration.ofMillis(bytes.getInt(at, ORDER)), founding);
     }
 
     private static void requireWhole(boolean whole) {

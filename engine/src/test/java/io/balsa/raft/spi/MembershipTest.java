@@ -58,9 +58,9 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("every level above 2 is written in version 2, which the programs of level 2 refuse")
+    @DisplayName("levels 3 to 7 are written in version 2, which the programs of level 2 refuse")
     void higherLevelsAreOfTheSecondVersion() {
-        for (int level = 3; level <= Levels.newest(); level++) {
+        for (int level = 3; level < Levels.FOUNDING; level++) {
             final byte[] bytes = MEMBERS.withLevel(level).encode();
             assertEquals("02" + HexFormat.of().toHexDigits((byte) level) + BYTES.substring(4),
                 HexFormat.of().formatHex(bytes));
@@ -83,6 +83,33 @@ class MembershipTest {
         assertThrows(IllegalArgumentException.class, () -> members.withLevel(Levels.LEADER_POLICY - 1));
         bytes[bytes.length - 4] = -1;
         assertThrows(RaftException.class, () -> Membership.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+    }
+
+    @Test
+    @DisplayName("from level 8 on the id of the founding comes last, and every copy keeps it")
+    void theFoundingIsKept() {
+        final Membership members = MEMBERS.withLevel(Levels.FOUNDING).withFounding(0x1122334455667788L);
+        final Membership leased = members.withLease(Duration.ofMillis(250)).withMembers(MEMBERS.members());
+        assertEquals("0208" + BYTES.substring(4) + "8877665544332211", HexFormat.of().formatHex(members.encode()));
+        assertEquals("0308" + BYTES.substring(4) + "fa000000" + "000000" + "8877665544332211",
+            HexFormat.of().formatHex(leased.encode()));
+        for (final Membership one : List.of(members, leased)) {
+            final UnsafeBuffer bytes = new UnsafeBuffer(one.encode());
+            assertEquals(one, Membership.decode(bytes, 0, bytes.capacity()));
+            for (int length = 0; length < bytes.capacity(); length++) {
+                final int cut = length;
+                assertThrows(RaftException.class, () -> Membership.decode(bytes, 0, cut));
+            }
+        }
+        assertThrows(IllegalArgumentException.class, () -> MEMBERS.withFounding(1));
+    }
+
+    @Test
+    @DisplayName("the numbers of a founding follow from the cluster id as they always have")
+    void theNumbersOfAFoundingStay() {
+        assertEquals(0x9E37_3344_5566_7788L, Foundings.idOf(1, 0x1122_3344_5566_7788L));
+        assertEquals(1, Foundings.idOf(0, 0));
+        assertEquals(1_000_000_000_000_000L, Foundings.indexShift(-1));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.Feed.Position;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Foundings;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -81,6 +85,76 @@ class FeedTest {
         assertTrue(answer.exceptionNow().getMessage().contains(words), answer.exceptionNow().getMessage());
     }
 
+    private long founding(int id) {
+        return group.agent(id).status().members().membership().founding();
+    }
+
+    /** Starts a group one level below that of the founding's id, and then programs that know it. */
+    private void startBelowFounding() {
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, ledger(id), storage -> storage.reopenedAtLevel(Levels.FOUNDING - 1));
+        }
+        group.elect(1);
+        group.runsFor(200);
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
+        commit(3, 1);
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, ledger(id), storage -> storage.reopenedAtLevel(Levels.FOUNDING));
+        }
+        group.elect(1);
+        group.runsFor(200);
+    }
+
+    @Test
+    void aPositionOfAnEarlierFoundingIsGone() {
+        start(this::ledger);
+        commit(3, 1);
+        final Position first = batch(1, Position.START, 1).next();
+        assertNotEquals(MemoryStorage.CLUSTER, first.clusterId(), "the earliest position names the founding");
+        final long earlier = Foundings.idOf(MemoryStorage.CLUSTER, ~first.clusterId());
+        assertGone("founded anew", 2, new Position(earlier, first.index(), first.term()));
+    }
+
+    @Test
+    void aGroupWithoutAnIdRefusesThatOfAnEarlierFounding() {
+        startBelowFounding();
+        assertGone("founded anew", 1, new Position(Foundings.idOf(MemoryStorage.CLUSTER, 7), 1, 1));
+        assertGone("founded anew", 2, new Position(Foundings.idOf(MemoryStorage.CLUSTER, 8), 1_000, 9));
+    }
+
+    @Test
+    void aStoredPositionOutlivesTheUpgradeAndTheIdOutlivesChangesAndRestarts() {
+        startBelowFounding();
+        final Position stored = batch(2, Position.START, MUCH).next();
+        assertEquals(MemoryStorage.CLUSTER, stored.clusterId());
+        await(group.agent(1).change(Change.upgrade()));
+        commit(1, 1);
+        final Feed.Batch<byte[]> next = batch(3, stored, MUCH);
+        assertEquals(List.of(ledgers.get(1).entries().getLast()), indexes(next));
+        assertNotEquals(MemoryStorage.CLUSTER, next.next().clusterId());
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).setLease(Duration.ofMillis(1))));
+        group.runsFor(100);
+        await(group.agent(3).takeSnapshot());
+        group.restarts(3, ledger(3));
+        assertEquals(next.next().clusterId(), founding(3));
+    }
+
+    @Test
+    void aMemberThatHasNotLearntTheIdKeepsASoundPositionWaiting() {
+        startBelowFounding();
+        group.network.cut(1, 3);
+        group.network.cut(2, 3);
+        assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(1).change(Change.upgrade())));
+        final Position early = batch(1, Position.START, 1).next();
+        assertEquals(List.of(founding(1), Membership.NO_FOUNDING), List.of(early.clusterId(), founding(3)));
+        assertEquals(new Feed.Batch<>(List.of(), early),
+            await(group.agent(3).feed(early, MUCH, Duration.ofSeconds(1))));
+        final CompletableFuture<Feed<byte[]>> waiting = group.agent(3).feed(early, MUCH, LONG);
+        group.network.heal();
+        assertInstanceOf(Feed.Batch.class, await(waiting));
+        assertEquals(indexes(batch(1, early, MUCH)), indexes((Feed.Batch<byte[]>) waiting.join()));
+    }
+
     @Test
     void aPositionOfOneMemberIsValidAtTheOthers() {
         start(this::ledger);
@@ -91,7 +165,7 @@ class FeedTest {
         final List<Long> all = ledgers.get(1).entries();
         assertEquals(List.of(all.subList(0, 2), all.subList(2, 3), all.subList(3, 5)),
             List.of(indexes(first), indexes(second), indexes(third)));
-        assertEquals(new Position(MemoryStorage.CLUSTER, all.getLast(), group.agent(1).status().term()), third.next());
+        assertEquals(new Position(founding(1), all.getLast(), group.agent(1).status().term()), third.next());
     }
 
     @Test
@@ -149,7 +223,7 @@ class FeedTest {
     void aPositionOfAnotherClusterOrHistoryIsGone() {
         start(this::ledger);
         final Position end = batch(1, Position.START, MUCH).next();
-        assertGone("is of cluster", 1, new Position(end.clusterId() + 1, end.index(), end.term()));
+        assertGone("is of cluster", 1, new Position(~end.clusterId(), end.index(), end.term()));
         assertGone("history lacks", 1, new Position(end.clusterId(), end.index(), end.term() + 1));
         group.elect(2);
         assertGone("history lacks", 2, new Position(end.clusterId(), end.index() + 100, end.term()));

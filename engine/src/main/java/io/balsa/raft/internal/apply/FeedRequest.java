@@ -45,9 +45,9 @@ final class FeedRequest {
     }
 
     /** Answers with what is gathered. A consumer hears {@code Gone} only once it has all entries before that place. */
-    void finish(long clusterId) {
+    void finish(long origin) {
         final Feed<byte[]> answer = gone != null && !hasMoved() ? new Feed.Gone<>(gone)
-            : new Feed.Batch<>(entries, new Feed.Position(clusterId, index, term));
+            : new Feed.Batch<>(entries, new Feed.Position(origin, index, term));
         NodeThread.enterUserCode(); // what is chained to the future runs here
         outcome.complete(answer);
         NodeThread.leaveUserCode();

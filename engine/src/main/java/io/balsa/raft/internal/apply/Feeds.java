@@ -21,10 +21,12 @@ import org.agrona.DirectBuffer;
 public final class Feeds {
     /** For all consumers together, so that they delay commands and heartbeats little. */
     private static final int BYTES_PER_CYCLE = 64 << 10;
+    /** How often a request that waits for the id of the founding is looked at. */
+    private static final long RECHECK_NS = 20_000_000;
     private static final String STOPPED = "this node has stopped; ask another member";
     private static final String RELOAD = "; load the state, and go on after its index";
 
-    private final long clusterId;
+    private final FeedOrigin origin;
     private final int most;
     private final RaftCore core;
     private final RaftLog log;
@@ -42,8 +44,8 @@ public final class Feeds {
     private long dueNs = Long.MAX_VALUE;
 
     /** @param most so many requests may wait at once */
-    public Feeds(long clusterId, int most, RaftCore core, RaftLog log, Applier<?> applier, StateMachine<?> machine) {
-        this.clusterId = clusterId;
+    public Feeds(FeedOrigin origin, int most, RaftCore core, RaftLog log, Applier<?> applier, StateMachine<?> machine) {
+        this.origin = origin;
         this.most = most;
         this.core = core;
         this.log = log;
@@ -105,22 +107,32 @@ public final class Feeds {
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;
         final long lastIndex = applier.appliedIndex();
-        if (request.from.clusterId() != 0 && request.from.clusterId() != clusterId) {
-            request.gone = "the position is of cluster " + Long.toHexString(request.from.clusterId())
-                + ", and this is cluster " + Long.toHexString(clusterId) + ", as after a restore" + RELOAD;
+        final FeedOrigin.Verdict verdict = origin.judge(request.from.clusterId());
+        final boolean isUndecided = verdict == FeedOrigin.Verdict.UNDECIDED;
+        // Waiting for an id that is about to be committed lets a new group's first positions carry it.
+        final boolean awaitsId = isUndecided || (nowNs < request.deadlineNs && origin.expectsId());
+        if (verdict == FeedOrigin.Verdict.FOREIGN) {
+            request.gone = origin.describeForeign(request.from.clusterId()) + RELOAD;
+        } else if (awaitsId) {
+            dueNs = Math.min(dueNs, nowNs + RECHECK_NS);
         } else if (mayRead) {
+            final long base = log.firstIndex() - 1;
+            if (request.index < base && origin.isAfterBackup(request.from, base)) {
+                request.index = base;
+                request.term = log.baseTerm();
+            }
             request.gone = obstacle(request);
             if (request.gone == null && request.index < lastIndex) {
                 log.read(request.index + 1, lastIndex, copy);
             }
         }
-        final boolean isAtEnd = !mayRead || request.index >= lastIndex;
+        final boolean isAtEnd = !mayRead || awaitsId || request.index >= lastIndex;
         if (request.gone != null || request.isFull || (isAtEnd && request.hasMoved())) {
-            request.finish(clusterId);
+            request.finish(origin.id());
         } else if (isAtEnd && core.belonging().isOut()) {
             request.refuse("this member was removed from its group; ask another member");
         } else if (nowNs >= request.deadlineNs) {
-            request.finish(clusterId);
+            request.finish(isUndecided ? request.from.clusterId() : origin.id());
         }
         return request.index > before || request.outcome.isDone();
     }
@@ -128,8 +140,11 @@ public final class Feeds {
     /** Returns why this log cannot go on from where the request is, or null. */
     private String obstacle(FeedRequest request) {
         if (request.index < log.firstIndex() - 1) {
-            return "the position is at entry " + request.index + ", and this member's log begins at "
-                + log.firstIndex() + RELOAD + ", or raise keepLogBytes for consumers that lag";
+            final long backupIndex = origin.backupIndexOf(log.firstIndex() - 1);
+            return "the position is at entry " + request.index + (backupIndex >= 0
+                ? ", and this group was restored from a backup of entry " + backupIndex + RELOAD
+                : ", and this member's log begins at " + log.firstIndex() + RELOAD
+                    + ", or raise keepLogBytes for consumers that lag");
         }
         // Terms never fall along a log, so a position that is ahead can be of another history as well.
         final boolean differs = request.index <= applier.appliedIndex() ? core.termAt(request.index) != request.term

@@ -89,7 +89,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
     /** As {@link Change#from}. */
     public Membership from(Membership now) {
         return switch (kind) {
-            case LEASE -> new Membership(now.level(), now.members(), Duration.ofMillis(member));
+            case LEASE -> now.withLease(Duration.ofMillis(member));
             case PRIORITIES -> {
                 final Map<Integer, Integer> wanted = priorities();
                 for (final int id : wanted.keySet()) {

@@ -28,14 +28,19 @@ public final class Registrar {
     private final PeerAddresses addresses;
     private final Member self;
     private final Upgrades upgrades;
+    private final long founding;
     private long movedNs;
     private long lookedNs;
     /** Whether the last look left a naming for later. */
     private boolean isPutOff;
 
-    /** Takes as {@code self} this node as it is to be named: its directory, and where its peers find it. */
+    /**
+     * Takes as {@code self} this node as it is to be named: its directory, and where its peers find it. The group gets
+     * {@code founding} as its id if this node raises it to {@link Levels#FOUNDING}.
+     */
     public Registrar(RaftCore core, Configurations configurations, Links links, Credentials credentials,
-                     Seats seats, PeerAddresses addresses, Member self, Upgrades upgrades) {
+                     Seats seats, PeerAddresses addresses, Member self, Upgrades upgrades, long founding) {
+        this.founding = founding;
         this.seats = seats;
         this.core = core;
         this.configurations = configurations;
@@ -82,7 +87,9 @@ public final class Registrar {
 
     /** Returns the present members at this level, with all that is known of them. */
     public Members at(int level) {
-        return known(new Members(newest().membership().withLevel(level)), true);
+        final Membership raised = newest().membership().withLevel(level);
+        final boolean lacksId = level >= Levels.FOUNDING && raised.founding() == Membership.NO_FOUNDING;
+        return known(new Members(lacksId ? raised.withFounding(founding) : raised), true);
     }
 
     private Members known(Members members, boolean withAddresses) {

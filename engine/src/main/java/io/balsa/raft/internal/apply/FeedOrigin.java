@@ -1,0 +1,107 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.balsa.raft.Feed;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Foundings;
+import io.balsa.raft.spi.Membership;
+
+/**
+ * Decides whether a position of the feed belongs to this founding of the group, and names the founding in new
+ * positions. Only a committed id counts. Belongs to the loop.
+ */
+public final class FeedOrigin {
+    private final long clusterId;
+    private final RaftCore core;
+    private final Configurations configurations;
+    private final Supplier<CompletableFuture<? extends LookOutcome<?>>> linearizableRead;
+    /** A read that began after {@link #doubted} was presented, or null. */
+    private CompletableFuture<? extends LookOutcome<?>> proof;
+    private long doubted;
+    /** An id that was presented while the group had none. */
+    private long disproved;
+
+    /** Whose a position is. */
+    enum Verdict {
+        OWN, FOREIGN,
+        /** The group may have committed this id without this member. */
+        UNDECIDED
+    }
+
+    /** Takes as {@code linearizableRead} a read that succeeds once this member has all that was committed before. */
+    public FeedOrigin(long clusterId, RaftCore core, Configurations configurations,
+                      Supplier<CompletableFuture<? extends LookOutcome<?>>> linearizableRead) {
+        this.clusterId = clusterId;
+        this.core = core;
+        this.configurations = configurations;
+        this.linearizableRead = linearizableRead;
+    }
+
+    /** Returns the first component of new positions. */
+    long id() {
+        final long founding = founding();
+        return founding == Membership.NO_FOUNDING ? clusterId : founding;
+    }
+
+    private long founding() {
+        return membershipAt(configurations.committedIndex(core.commitIndex())).founding();
+    }
+
+    private Membership membershipAt(long index) {
+        return ((Members) configurations.at(index)).membership();
+    }
+
+    /** Returns whether this member's log holds an id that has yet to be committed. */
+    boolean expectsId() {
+        return founding() != membershipAt(Long.MAX_VALUE).founding();
+    }
+
+    /** Judges the first component of a position. While it is undecided, the caller asks again. */
+    Verdict judge(long id) {
+        if (id == 0 || id == clusterId || id == founding()) {
+            return Verdict.OWN;
+        }
+        if (founding() != Membership.NO_FOUNDING || !Foundings.mayBeOf(clusterId, id)) {
+            return Verdict.FOREIGN;
+        }
+        // The position's index proves nothing: entries before the one with the id are handed out under it too.
+        if (id != disproved && proof != null && proof.isDone()) {
+            if (!proof.isCompletedExceptionally() && proof.join() instanceof LookOutcome.Seen) {
+                disproved = doubted;
+            }
+            proof = null;
+        }
+        if (id != disproved && proof == null) {
+            doubted = id;
+            proof = linearizableRead.get();
+        }
+        return id == disproved ? Verdict.FOREIGN : Verdict.UNDECIDED;
+    }
+
+    /** Says where a foreign position comes from. */
+    String describeForeign(long id) {
+        return Foundings.mayBeOf(clusterId, id)
+            ? "the position is of founding " + Long.toHexString(id) + ", and the group has been founded anew since"
+            : "the position is of cluster or founding " + Long.toHexString(id) + ", and this is cluster "
+                + Long.toHexString(clusterId) + ", as after a restore";
+    }
+
+    /** Returns the index of the backup that this entry stands for in a restored group; -1 for any other entry. */
+    long backupIndexOf(long index) {
+        final long shift = Foundings.indexShift(clusterId);
+        // A restore writes its members at that index. Leaders go on to name their directories.
+        final boolean isRestorePoint = index >= shift && configurations.indexAt(index) == index
+            && membershipAt(index).members().stream().allMatch(member -> member.store() == Membership.ANY_STORE);
+        return isRestorePoint ? index - shift : -1;
+    }
+
+    /** Returns whether the position is {@code Position.after} the backup that this entry stands for. */
+    boolean isAfterBackup(Feed.Position position, long index) {
+        return position.clusterId() == 0 && position.term() == 0 && position.index() == backupIndexOf(index);
+    }
+}
