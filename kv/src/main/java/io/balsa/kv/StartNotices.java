@@ -27,6 +27,12 @@ final class StartNotices {
             && notices.identity.standing() == Storage.Standing.VOTER) {
             notices.routine.addAll(notices.lines);
         }
+        final long stored = notices.identity.clusterId();
+        if (options.clusterId().orElse(stored) != stored) {
+            notices.lines.add("--cluster-id " + Long.toHexString(options.clusterId().getAsLong()) + " has no effect: "
+                + "directory " + options.dir() + " belongs to cluster " + Long.toHexString(stored)
+                + "; leave the option out, or give the directory of that cluster");
+        }
         if (options.unsafeRecovery()) {
             notices.addRecovery();
         }

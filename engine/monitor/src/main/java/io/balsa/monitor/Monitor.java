@@ -56,11 +56,13 @@ public final class Monitor implements AutoCloseable {
 
     /** Collects what a monitor shows beside its node. */
     public static final class Builder {
+        private static final Supplier<Optional<String>> ALWAYS_READY = Optional::empty;
+
         private final RaftNode<?> node;
         private final List<Consumer<MetricSink>> sources = new ArrayList<>();
         private Optional<Path> directory = Optional.empty();
         private Optional<Supplier<List<JobProgress>>> jobs = Optional.empty();
-        private Supplier<Optional<String>> unreadiness = Optional::empty;
+        private Supplier<Optional<String>> unreadiness = ALWAYS_READY;
         private Optional<Supplier<StoreUsage>> store = Optional.empty();
         private Optional<String> clusterName = Optional.empty();
 
@@ -103,9 +105,13 @@ public final class Monitor implements AutoCloseable {
 
         /**
          * Lets the service say why it cannot serve although its node could. The source is called once a second and
-         * must not wait. Any client may see its words.
+         * must not wait. Any client may see its words. The last call counts, and warns when it replaces another.
          */
         public Builder unreadyWhen(Supplier<Optional<String>> source) {
+            if (!unreadiness.equals(ALWAYS_READY)) {
+                GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING, "unreadyWhen was called again for "
+                    + node.name() + ": the earlier source is dropped; join all reasons in one source");
+            }
             unreadiness = Objects.requireNonNull(source, "source");
             return this;
         }

@@ -53,12 +53,14 @@ import io.balsa.raft.spi.Threads;
  */
 public final class BalsaNode {
     static final long DEFAULT_CLUSTER = idOf("balsa");
+    private static final Consumer<RaftConfig.Builder> RAFT_DEFAULTS = defaults -> {};
+    private static final Consumer<AeronConfig.Builder> NETWORK_DEFAULTS = defaults -> {};
 
     private final int id;
     private final SortedMap<Integer, Endpoint> members = new TreeMap<>();
     private final Path dir;
     private final Set<EntryId> passedOver = new HashSet<>();
-    private OptionalLong clusterId = OptionalLong.empty();
+    private ClusterIds clusterIds = ClusterIds.NONE;
     private String groupName = Storage.DEFAULT_GROUP_NAME;
     private boolean bootstrap;
     private boolean joining;
@@ -68,8 +70,8 @@ public final class BalsaNode {
     private MmapConfig log = MmapConfig.defaults();
     private ThreadOptions loopThread = ThreadOptions.defaults();
     private ThreadOptions logThread = ThreadOptions.defaults();
-    private Consumer<RaftConfig.Builder> raftChange = defaults -> {};
-    private Consumer<AeronConfig.Builder> networkChange = defaults -> {};
+    private Consumer<RaftConfig.Builder> raftChange = RAFT_DEFAULTS;
+    private Consumer<AeronConfig.Builder> networkChange = NETWORK_DEFAULTS;
     private Consumer<RaftNode<?>> afterStart = node -> {};
 
     private BalsaNode(int id, Path dir) {
@@ -113,19 +115,33 @@ public final class BalsaNode {
     /**
      * Names the group, equally on all members: members of two groups refuse each other's messages and directories.
      * By default the group is the one that the directory was formatted for, and {@code "balsa"} for a new directory.
-     * The member's threads and log lines begin with the name, as in {@code orders-0-loop}.
+     * Remote clients ask for the name. The member's threads and log lines begin with it, as in {@code orders-0-loop}.
+     * The cluster id follows from the name, unless {@link #clusterId(long)} gives another.
      */
     public BalsaNode cluster(String name) {
-        clusterId(idOf(name));
+        clusterIds = clusterIds.withName(name);
         groupName = name.replaceAll("\\p{Cntrl}", "?");
         return this;
     }
 
-    /** Names the group by its number, as {@link #cluster} does by a text. */
+    /**
+     * Gives the cluster id, such as that of a restored group, and leaves the name as it is.
+     *
+     * <p>Call it after {@link #cluster}. In the other order it counts only for a directory that has this id already;
+     * any other directory, an empty one too, goes by the name's id, and the start warns of that.
+     */
     public BalsaNode clusterId(long clusterId) {
-        this.clusterId = OptionalLong.of(clusterId);
-        groupName = Storage.DEFAULT_GROUP_NAME;
+        clusterIds = clusterIds.withId(clusterId);
         return this;
+    }
+
+    /**
+     * Gives the cluster id as a restore prints it, in hexadecimal; otherwise as {@link #clusterId(long)}.
+     *
+     * @throws IllegalArgumentException when it is no such number
+     */
+    public BalsaNode clusterId(String printed) {
+        return clusterId(ClusterIds.parse(printed));
     }
 
     /**
@@ -217,16 +233,35 @@ public final class BalsaNode {
         return this;
     }
 
-    /** Changes the defaults of {@link RaftConfig}, such as {@code raft -> raft.thrifty(true)}. The last call counts. */
+    /**
+     * Changes the defaults of {@link RaftConfig}, such as {@code raft -> raft.thrifty(true)}. The last call counts, and
+     * warns when it replaces another.
+     */
     public BalsaNode raft(Consumer<RaftConfig.Builder> change) {
+        warnIfRepeated("raft", !raftChange.equals(RAFT_DEFAULTS));
         raftChange = Objects.requireNonNull(change, "change");
         return this;
     }
 
-    /** Changes the defaults of {@link AeronConfig}, such as where to listen. The last call counts. */
+    /**
+     * Changes the defaults of {@link AeronConfig}, such as where to listen. The last call counts, and warns when it
+     * replaces another.
+     */
     public BalsaNode network(Consumer<AeronConfig.Builder> change) {
+        warnIfRepeated("network", !networkChange.equals(NETWORK_DEFAULTS));
         networkChange = Objects.requireNonNull(change, "change");
         return this;
+    }
+
+    private void warnIfRepeated(String setter, boolean isRepeated) {
+        if (isRepeated) {
+            warn("BalsaNode." + setter + " was called again for node " + id + ": the changes of the earlier call are "
+                + "dropped; make all changes in one call");
+        }
+    }
+
+    private static void warn(String line) {
+        GuardedLogger.of(BalsaNode.class).log(System.Logger.Level.WARNING, line);
     }
 
     /**
@@ -239,9 +274,8 @@ public final class BalsaNode {
         Objects.requireNonNull(machine, "machine");
         try (OpenNode node = open(machine.onDisk())) {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
-                GuardedLogger.of(BalsaNode.class).log(System.Logger.Level.WARNING, "directory " + dir
-                    + " was empty: node " + id + " follows but does not vote, since it may have forgotten votes; start "
-                    + "with bootstrap(true) only when the whole group is new");
+                warn("directory " + dir + " was empty: node " + id + " follows but does not vote, since it may have "
+                    + "forgotten votes; start with bootstrap(true) only when the whole group is new");
             }
             return started(node.start(machine));
         }
@@ -317,6 +351,9 @@ public final class BalsaNode {
         }
         LibraryVersions.require();
         MmapStorage.requireJvmFlags();
+        final OptionalLong clusterId = clusterIds.choose(() -> MmapStorage.identityOf(dir)
+            .map(Storage.Identity::clusterId).or(() -> state.flatMap(StateMark::of).map(StateMark::clusterId)),
+            BalsaNode::warn);
         final NodeDirectory directory = NodeDirectory.look(dir, id, clusterId, durability);
         if (recovers) {
             directory.requireNeedOfRecovery();

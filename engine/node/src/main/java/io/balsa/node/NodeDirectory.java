@@ -38,7 +38,8 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
         }
         if (clusterId.isPresent() && clusterId.getAsLong() != owner.clusterId()) {
             throw new RaftException("directory " + path + " belongs to cluster " + Long.toHexString(owner.clusterId())
-                + ", not to " + Long.toHexString(clusterId.getAsLong()) + "; name the cluster that it was made for, or "
+                + ", not to " + Long.toHexString(clusterId.getAsLong()) + "; name the cluster that it was made for, "
+                + "after a restore with BalsaNode.clusterId(\"" + Long.toHexString(owner.clusterId()) + "\"), or "
                 + "choose another directory");
         }
         if (durability.isPresent() && durability.get() != owner.durability()) {

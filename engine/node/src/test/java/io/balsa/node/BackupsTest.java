@@ -25,6 +25,7 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotList;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
@@ -98,6 +99,58 @@ final class BackupsTest {
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(dir)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void aRestoredGroupKeepsItsNameAndGoesOnAfterItsBackup() {
+        final Map<Integer, String> members = Loopback.members(1);
+        final BalsaNode old = BalsaNode.development(dir.resolve("old"));
+        final Feed.Position stored;
+        final BackupFile backup;
+        try (RaftNode<Long> node = old.start(counter())) {
+            node.enableFeed(PATIENCE);
+            node.submit(ONE, PATIENCE).orElseThrow();
+            stored = ((Feed.Batch<byte[]>) node.feed(Feed.Position.START, 1 << 20, PATIENCE)).next();
+            backup = BackupFile.save(node, old, dir.resolve("backup"), PATIENCE);
+        }
+        final Path home = dir.resolve("new");
+        final Restore.Group group = Restore.of(backup.file(), members).into(Map.of(0, home));
+        final String printed = Long.toHexString(group.clusterId());
+        assertSays(RaftException.class, "clusterId(\"" + printed + "\")",
+            () -> BalsaNode.of(0, members, home).cluster("orders").open());
+        try (RaftNode<Long> node =
+            BalsaNode.of(0, members, home).clusterId(printed).cluster("orders").start(counter())) {
+            assertEquals("orders-0", node.name());
+            node.submit(new byte[] {2}, PATIENCE).orElseThrow();
+        }
+        try (RaftNode<Long> node =
+            BalsaNode.of(0, members, home).cluster("orders").clusterId(printed).start(counter())) {
+            assertEquals("orders-0", node.name());
+            node.submit(new byte[] {3}, PATIENCE).orElseThrow();
+            final Feed.Batch<Byte> after = (Feed.Batch<Byte>) node
+                .feed(Feed.Position.after(backup.index()), 1 << 20, PATIENCE).map(command -> command[0]);
+            assertEquals(List.of((byte) 2, (byte) 3),
+                after.entries().stream().map(entry -> ((Feed.Command<Byte>) entry).command()).toList());
+            for (final Feed.Position other : List.of(stored, Feed.Position.after(backup.index() - 1),
+                Feed.Position.after(backup.index() + 1))) {
+                final String reason = ((Feed.Gone<byte[]>) node.feed(other, 1, PATIENCE)).reason();
+                assertTrue(reason.contains("restore"), reason);
+            }
+        }
+    }
+
+    @Test
+    void aGroupThatIsFoundedAnewRefusesTheOldPosition() {
+        Feed.Position stored = Feed.Position.START;
+        for (final String home : List.of("first", "second")) {
+            try (RaftNode<Long> node = BalsaNode.development(dir.resolve(home)).start(counter())) {
+                node.enableFeed(PATIENCE);
+                node.submit(ONE, PATIENCE).orElseThrow();
+                final Feed<byte[]> answer = node.feed(stored, 1, PATIENCE);
+                assertEquals(home.equals("second"), answer instanceof Feed.Gone, answer.toString());
+                stored = answer instanceof Feed.Batch<byte[]> batch ? batch.next() : stored;
+            }
         }
     }
 

@@ -176,7 +176,7 @@ final class ServiceTest {
         final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2));
         final Path dir = root.resolve("from-" + file.getFileName());
         Restore.Group group = Restore.of(file, members).into(Map.of(0, dir));
-        BalsaNode member = BalsaNode.of(0, members, dir).clusterId(group.clusterId());
+        BalsaNode member = BalsaNode.of(0, members, dir).cluster("tally").clusterId(group.clusterId());
         final Tally tally = new Tally();
         try (TypedNode<Add, Receipt> node = TypedNode.start(member, tally)) {
             assertEquals(state, node.read(tally::snapshot, timeout));
