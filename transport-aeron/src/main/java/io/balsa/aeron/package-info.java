@@ -60,8 +60,8 @@
  * written. How large they are is chosen at start, see {@link io.balsa.aeron.Profile}; the choice counts the buffers for
  * snapshots to and from every peer, though they are there only while snapshots are. It leaves room for two peers more
  * than there are at the start. A peer without room is logged, and retried every second. Under load on a long
- * path, terms grow up to 32 MiB, as far as both ends have memory to spare. Only a client's driver leaves out pages, those
- * that it has no use for ({@code SparseDriver}). A client port admits clients while {@code ClientRoom} allows it.
+ * path, terms grow up to 32 MiB, as far as both ends have memory to spare. Only a client's driver leaves out pages,
+ * those that it has no use for ({@code SparseDriver}). A port admits clients while {@code ClientRoom} allows it.
  *
  * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. With a {@link io.balsa.aeron.ClusterKey}, a gate between
  * each socket and the driver seals whole datagrams, Aeron's own included, so the driver reads only what a holder of the

@@ -16,6 +16,8 @@ import io.balsa.raft.spi.RaftException;
  * and none make it throw. It has no thread, and bounds the memory of the requests under way.
  */
 public final class Dispatcher {
+    private static final String NAME_THE_GROUP =
+        "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster";
     /** The requests under way have so many bytes at most, each counted with {@link #BYTES_BESIDE}. */
     private static final long MOST_BYTES = 32 << 20;
     /** Administration and backups have so many each, so that other requests cannot lock them out. */
@@ -57,10 +59,12 @@ public final class Dispatcher {
         } else if (!grant.allows(offer.operation().right(), request.group())) {
             reply.accept(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
                 + offer.operation().right() + " on group " + request.group()
-                + "; add it in the members' file of client keys")).encode());
+                + (request.group().startsWith(grant.groupPrefix()) ? "; add it in the members' file of client keys"
+                    : ": it is for groups that begin with " + grant.groupPrefix() + NAME_THE_GROUP)))
+                .encode());
         } else if (group == null) {
             reply.accept(PortAnswer.anonymous(Result.notHere("the port serves no group " + request.group()
-                + "; give the client the name that the members have in BalsaNode.cluster")).encode());
+                + NAME_THE_GROUP)).encode());
         } else if (quotaOf(offer).left() <= 0) {
             reply.accept(group.answer(Result.elsewhere("too many requests are under way at its port")).encode());
         } else {
