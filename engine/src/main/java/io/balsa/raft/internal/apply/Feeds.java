@@ -107,6 +107,11 @@ public final class Feeds {
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;
         final long lastIndex = applier.appliedIndex();
+        final long base = log.firstIndex() - 1;
+        if (request.index < base && origin.isAfterBackup(request.from, base)) {
+            request.index = base; // also when nothing is read: the answer names this group, so it needs its index
+            request.term = log.baseTerm();
+        }
         final FeedOrigin.Verdict verdict = origin.judge(request.from.clusterId());
         final boolean isUndecided = verdict == FeedOrigin.Verdict.UNDECIDED;
         // Waiting for an id that is about to be committed lets a new group's first positions carry it.
@@ -116,11 +121,6 @@ public final class Feeds {
         } else if (awaitsId) {
             dueNs = Math.min(dueNs, nowNs + RECHECK_NS);
         } else if (mayRead) {
-            final long base = log.firstIndex() - 1;
-            if (request.index < base && origin.isAfterBackup(request.from, base)) {
-                request.index = base;
-                request.term = log.baseTerm();
-            }
             request.gone = obstacle(request);
             if (request.gone == null && request.index < lastIndex) {
                 log.read(request.index + 1, lastIndex, copy);
