@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 import io.balsa.node.BalsaNode;
+import io.balsa.node.LocalGroup;
 import io.balsa.node.Rescue;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
@@ -24,6 +26,7 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.typed.Sum.Add;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +142,34 @@ class PassOverTest {
         try (TypedNode<Add, Long> node = TypedNode.start(member().passOver(index, 1), marked)) {
             assertEquals(0, node.read(() -> marked.applied, PATIENCE));
             assertEquals(List.of(5L, 2L), amountsAfter(node, index - 2));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void membersWithTheNameAgreeAndOneWithoutItStops() {
+        final AtomicReference<UnaryOperator<BalsaNode>> option = new AtomicReference<>(UnaryOperator.identity());
+        try (LocalGroup<TypedNode<Add, Long>> group = LocalGroup.start(3, dir,
+            member -> TypedNode.start(option.get().apply(member.raft(raft -> raft.stateHashEvery(1))), new Total()))) {
+            group.member(0).submit(new Add(5), PATIENCE).orElseThrow();
+            final int leader = group.leaderId();
+            group.member(leader).submit(new Add(Long.MAX_VALUE), PATIENCE);
+            final String[] words = group.member(leader).raft().ended().join().orElseThrow()
+                .replaceFirst(".*passOver\\((.*?)\\).*", "$1").split(", ");
+            for (int id = 0; id < 3; id++) {
+                group.stop(id);
+            }
+            group.restart(2);
+            option.set(member -> member.passOver(Long.parseLong(words[0]), Long.parseLong(words[1])));
+            group.restart(0);
+            group.restart(1);
+            assertTrue(group.member(2).raft().ended().join().orElseThrow().contains("at entry " + words[0] + " "));
+            assertEquals(6, group.member(0).submit(new Add(1), PATIENCE).orElseThrow());
+            group.stop(2);
+            group.restart(2);
+            for (int i = 1; i <= 30; i++) {
+                assertEquals(6 + i, group.member(i % 3).submit(new Add(1), PATIENCE).orElseThrow());
+            }
         }
     }
 

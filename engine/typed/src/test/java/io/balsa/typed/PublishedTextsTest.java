@@ -39,6 +39,7 @@ class PublishedTextsTest {
         final String sources = read(EXAMPLE) + read("engine/node/src/test/java")
             + read("engine/typed/src/test/java/io/balsa/typed/ServiceTest.java")
             + read("engine/typed/src/test/java/io/balsa/typed/ThrowingCommandTest.java")
+            + read("engine/typed/src/test/java/io/balsa/typed/PassOverTest.java")
             + read("log-mmap/src/test/java/io/balsa/mmap/StockTailerTest.java");
         final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
         all("(?s)```java\n(.*?)\n```", embedIt + read("docs/embedding.md"))
