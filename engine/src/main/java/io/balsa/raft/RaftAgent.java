@@ -17,6 +17,7 @@ import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
+import io.balsa.raft.internal.thread.VirtualStandby;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
@@ -49,8 +50,8 @@ public final class RaftAgent<R> {
      */
     public RaftAgent(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine,
                      Executor offLoop, RandomGenerator random, long nowNs) {
-        this(new Wiring<>(config, storage, storage.votes(), transport, stateMachine, offLoop, random, nowNs, null,
-            Long.MAX_VALUE));
+        this(new Wiring<>(config, storage, storage.votes(), transport, stateMachine, offLoop, random, nowNs,
+            offLoop instanceof VirtualStandby standby ? standby::nowNs : null, Long.MAX_VALUE));
     }
 
     RaftAgent(Wiring<R> parts) {

@@ -64,6 +64,7 @@ import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.internal.thread.VirtualStandby;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Levels;
@@ -187,6 +188,9 @@ public final class Wiring<R> {
 
         // The state machine and its snapshots.
         offLoop = new OffLoop(offLoopExecutor);
+        if (offLoopExecutor instanceof VirtualStandby standby) {
+            standby.watch(baton);
+        }
         snapshots = new Snapshots(onDisk.isPresent() ? config.withSnapshots(0, config.keepLogBytes()) : config, log,
             storage.snapshots(), offLoop.new Lane(), events);
         final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;

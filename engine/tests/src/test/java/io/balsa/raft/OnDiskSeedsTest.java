@@ -33,6 +33,16 @@ class OnDiskSeedsTest {
             .withDurability(Durability.MEMORY_QUORUM);
     }
 
+    private static Simulation<Long> withSlowViews() {
+        return of("aRestoreWaitsForTheViewThatIsBeingWritten", Registers::new).withGroupSizes(3)
+            .with(Simulation.Feature.SLOW_VIEWS);
+    }
+
+    @Test
+    void aRestoreWaitsForTheViewThatIsBeingWritten() throws InterruptedException {
+        Seeds.playOrReplay(withSlowViews(), 8);
+    }
+
     @Test
     void eachCommandCountsOnceAcrossRestarts() throws InterruptedException {
         Seeds.playOrReplay(plain(), 12);
@@ -59,9 +69,10 @@ class OnDiskSeedsTest {
     @Test
     @Tag("soak")
     void soak() throws InterruptedException {
-        final long third = Long.getLong("seeds", 1_000) / 3;
-        Seeds.play(plain(), 1_000_000, third, System.out::println);
-        Seeds.play(withAll(), 2_000_000, third, System.out::println);
-        Seeds.play(inMemory(), 3_000_000, third, System.out::println);
+        final long quarter = Long.getLong("seeds", 1_000) / 4;
+        Seeds.play(plain(), 1_000_000, quarter, System.out::println);
+        Seeds.play(withAll(), 2_000_000, quarter, System.out::println);
+        Seeds.play(inMemory(), 3_000_000, quarter, System.out::println);
+        Seeds.play(withSlowViews(), 4_000_000, quarter, System.out::println);
     }
 }

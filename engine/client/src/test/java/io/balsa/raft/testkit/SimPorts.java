@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,8 @@ final class SimPorts<R> {
     static final String GROUP = "sim";
     /** Answers with the hash of the state. */
     static final String HASH = "hash";
+    /** Runs the query of a {@link Crowd} whose number it is asked. */
+    static final String SLOW = "slow";
 
     private static final Codec<byte[]> BYTES = Codec.of(Function.identity(), Function.identity());
 
@@ -48,6 +51,7 @@ final class SimPorts<R> {
     private final boolean advertised;
     private final double trouble;
     private final Map<SimProcess<R>, Dispatcher> dispatchers = new IdentityHashMap<>();
+    private Optional<Crowd<R>> crowd = Optional.empty();
     private boolean healed;
 
     SimPorts(SimWorld<R> world, long timeoutNs, Codec<R> replies) {
@@ -61,6 +65,11 @@ final class SimPorts<R> {
 
     List<Endpoint> addresses() {
         return world.nodes().stream().map(node -> new Endpoint("n" + node.id(), 1 + node.id())).toList();
+    }
+
+    /** Has the ports answer the queries of this crowd. */
+    void serve(Crowd<R> callers) {
+        crowd = Optional.of(callers);
     }
 
     void heal() {
@@ -122,7 +131,10 @@ final class SimPorts<R> {
         final LocalMember<R> member = new AgentMember<>(process.agent());
         final ServedGroup group = new ServedGroup(GROUP, process.status().clusterId(), Duration.ofNanos(timeoutNs),
             () -> withPort(member.leadership()), advertised);
-        new QueryDesk(group, member).add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
+        final QueryDesk queries = new QueryDesk(group, member);
+        queries.add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
+        crowd.ifPresent(callers -> queries.add(SLOW, Codec.LONG, Codec.LONG,
+            number -> callers.onQuery(process, number.intValue())));
         try {
             CommandDesk.serve(group, member, BYTES, replies);
         } catch (IllegalStateException noSessions) { // the plays of administration have a plain machine

@@ -17,6 +17,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.ClientAgent;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Feed;
+import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
@@ -63,6 +64,10 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         reads = new ReadSafety(world.committed());
         feeds = new FeedSafety(world.committed(), world.applied());
         clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
+        cluster.crowd().ifPresent(crowd -> {
+            ports.serve(crowd);
+            crowd.add(new Client());
+        });
     }
 
     /** Returns the same commands, which bring these clients into a simulation that has sessions and streams. */
@@ -143,7 +148,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         }
     }
 
-    private final class Client {
+    private final class Client implements Crowd.Outside<R> {
         private final ClientAgent agent;
         private CommandStream<byte[], R> commands;
         private SimStreams<R>.Client stream;
@@ -203,6 +208,24 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                     world.schedule().after(1, () -> submit(count, patienceNs));
                 });
             }
+        }
+
+        @Override
+        public void openStream(long patienceNs, Consumer<SimStreams<R>.Client> then) {
+            whenAnswered(agent.openStream(replies, patienceNs), () -> {}, opened -> then
+                .accept(streams.follow(opened.forCallers(Function.identity(), this::run, Runnable::run, () -> false))));
+        }
+
+        @Override
+        public CompletableFuture<?> query(int number, Reading reading, long patienceNs) {
+            final CompletableFuture<LookOutcome.Seen<byte[]>> asked =
+                agent.query(SimPorts.SLOW, Codec.LONG.encode((long) number), reading, patienceNs);
+            whenAnswered(asked, () -> world.schedule().after(1, this::run), seen -> {
+                if (Codec.LONG.decode(seen.value()) != number) {
+                    throw new Violation("remote query " + number + " gets the answer to another");
+                }
+            });
+            return asked;
         }
 
         void query(Reading reading, long patienceNs) {
@@ -275,7 +298,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 final Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
                 if (cause == null) {
                     check.accept(answer);
-                } else if (!String.valueOf(cause.getMessage()).matches("no (port|member) of .*")
+                } else if (!request.isCancelled()
+                    && !String.valueOf(cause.getMessage()).matches("no (port|member) of .*")
                     && !SimStreams.RUN_IS_OVER.equals(cause.getMessage())) {
                     throw new Violation("a remote request fails: " + cause, cause);
                 }

@@ -78,6 +78,14 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             random.nextBoolean() ? link : Optional.empty());
     }
 
+    /** Returns this plan with room for a crowd of callers at each member. */
+    Plan roomy() {
+        return new Plan(seed, members, electionTimeout, heartbeat, preVote, checkQuorum, maxCommandBytes, windowBytes,
+            Math.max(maxPending, 256), controlFrame, appendFrame, controlWindow, appendWindow, tickNs, pendingBytes,
+            meanOfferNs, readShare, burst, snapshotEveryBytes, keepLogBytes, chaosNs, faults, durability, newcomers,
+            meanChangeNs, link);
+    }
+
     SimWorld.Setup setup() {
         return new SimWorld.Setup(members.size() + newcomers, members.size(), this::configOf, maxCommandBytes,
             controlFrame, appendFrame,

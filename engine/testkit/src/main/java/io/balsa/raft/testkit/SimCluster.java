@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Deciders;
@@ -41,6 +43,8 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private final Optional<SimSessions<R>> sessions;
     private final Optional<SimLeases<R>> leases;
     private final Optional<SimFeeds<R>> feeds;
+    private final Optional<SimBackups<R>> backups;
+    private final Optional<SimOverload<R>> overload;
     private final List<SimWorkload<R>> workloads = new ArrayList<>();
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed) {
@@ -52,7 +56,8 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         final SplittableRandom random = new SplittableRandom(seed);
         final Plan drawn = Plan.draw(seed, random.split(), simulation.groupSizes(), simulation.durability(),
             simulation.newcomers(), mayHaveLink);
-        this.plan = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn) : drawn;
+        final Plan adapted = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn) : drawn;
+        this.plan = isOverloaded() ? adapted.roomy() : adapted;
         this.transcript = new Transcript(transcribed);
         this.world = new SimWorld<>(plan.setup(), simulation.machine(), random, plan.faults(), transcript, this);
         this.schedule = world.schedule();
@@ -62,7 +67,9 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.nemesis = new Nemesis<>(this, random.split(), plan.faults().strikes());
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));
-        this.sessions = simulation.replies().map(codec -> new SimSessions<>(world, plan, clients, codec,
+        final Optional<Codec<R>> replies = isOverloaded() ? simulation.replies().map(LargeReplies::of)
+            : simulation.replies();
+        this.sessions = replies.map(codec -> new SimSessions<>(world, plan, clients, codec,
             simulation.features().contains(Simulation.Feature.STREAMS)));
         this.leases = simulation.features().contains(Simulation.Feature.LEASES)
             ? Optional.of(new SimLeases<>(world, random.split(), plan.timeoutNs())) : Optional.empty();
@@ -71,13 +78,26 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             final SimStreams<R> streams =
                 new SimStreams<>(world, plan, clients, sessions.orElseThrow().sessionsExpire());
             workloads.add(streams);
+            this.overload = isOverloaded()
+                ? Optional.of(new SimOverload<>(world, plan, clients, sessions.orElseThrow(), streams))
+                : Optional.empty();
             if (simulation.commands() instanceof SimWorkload.Source source) {
-                workloads.add(source.open(this, streams, simulation.replies().orElseThrow()));
+                workloads.add(source.open(this, streams, replies.orElseThrow()));
             }
+        } else {
+            this.overload = Optional.empty();
         }
         this.feeds = simulation.features().contains(Simulation.Feature.FEED)
             ? Optional.of(new SimFeeds<>(world, plan, sessions.isPresent())) : Optional.empty();
         feeds.ifPresent(workloads::add);
+        this.backups = simulation.features().contains(Simulation.Feature.SLOW_VIEWS)
+            ? Optional.of(new SimBackups<>(world, plan.timeoutNs())) : Optional.empty();
+        backups.ifPresent(workloads::add);
+    }
+
+    /** Returns the callers of an overload, in a run that has one. */
+    Optional<Crowd<R>> crowd() {
+        return overload.map(SimOverload::crowd);
     }
 
     Optional<SimFeeds<R>> feeds() {
@@ -95,6 +115,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             world.startWithin(plan.timeoutNs());
             clients.start();
             workloads.forEach(SimWorkload::start);
+            overload.ifPresent(SimOverload::start);
             nemesis.start();
             operator.ifPresent(Operator::start);
             clocks.planSteps();
@@ -103,6 +124,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             workloads.forEach(workload -> workload.requireService(this::members));
             leases.ifPresent(all -> all.requireBestToLead(this::members));
             clocks.correctAndAwaitTimers(this::members);
+            overload.ifPresent(all -> all.requireService(this::members));
             operator.ifPresent(Operator::foundAgain);
             return report(recovery);
         } catch (Violation | IllegalStateException | IndexOutOfBoundsException | NullPointerException broken) {
@@ -117,6 +139,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
         clients.stop();
         workloads.forEach(SimWorkload::stop);
+        overload.ifPresent(SimOverload::stop);
         operator.ifPresent(Operator::stop);
         leases.ifPresent(SimLeases::stop);
         final long start = schedule.now();
@@ -293,6 +316,28 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public boolean hasStateOnDisk() {
         return simulation.features().contains(Simulation.Feature.STATE_ON_DISK);
+    }
+
+    @Override
+    public boolean isOverloaded() {
+        return simulation.features().contains(Simulation.Feature.OVERLOAD);
+    }
+
+    @Override
+    public long commandNs() {
+        return overload.isPresent() ? overload.get().crowd().commandNs() : 0;
+    }
+
+    @Override
+    public long drawViewNs() {
+        return backups.map(SimBackups::drawViewNs).orElse(0L);
+    }
+
+    @Override
+    public void onSnapshot(SimNode<R> node, SnapshotStore.Snapshot snapshot) {
+        if (isOverloaded()) {
+            world.count(Milestone.REPLY_BYTES_WEIGHED, LargeReplies.requireBound(node, snapshot));
+        }
     }
 
     @Override

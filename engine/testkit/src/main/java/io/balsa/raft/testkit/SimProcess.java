@@ -33,6 +33,7 @@ final class SimProcess<R> implements StateMachine<R> {
     private final NodeProgress progress;
     private final SimLog log;
     private final SimNetwork.Endpoint endpoint;
+    private final SlowCalls slowCalls;
     private final RaftAgent<R> agent;
     private final Runnable onTick = this::tick;
     private RaftStatus status;
@@ -50,6 +51,8 @@ final class SimProcess<R> implements StateMachine<R> {
     private boolean gone;
     private int outstanding;
     private long lastAnswered;
+    /** How much longer the next task beside the loop takes, which writes the view that was frozen last. */
+    private long viewNs;
 
     SimProcess(SimWorld<R> world, SimNode<R> node, int life, RandomGenerator random) {
         this.world = world;
@@ -61,10 +64,11 @@ final class SimProcess<R> implements StateMachine<R> {
         final Storage storage = node.disk().open(killSwitch, this::wake, this::hold);
         this.log = node.disk().openLog();
         this.endpoint = world.network().connect(node.id(), killSwitch, this::wake);
+        this.slowCalls = new SlowCalls(world, node, this::runOffLoop, this::wake);
         this.agent = new RaftAgent<>(node.config().withUnsafeRecovery(node.disk().recoversUnsafely()), storage,
             endpoint,
             world.story().wrap(machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this),
-            this::runOffLoop, random, node.clock());
+            world.story().isOverloaded() ? slowCalls : this::runOffLoop, random, node.clock());
         this.status = agent.status();
         lastApplied = status.appliedIndex();
         if (lastApplied > 0) { // by its mark
@@ -169,7 +173,8 @@ final class SimProcess<R> implements StateMachine<R> {
         final boolean led = status.role() == Role.LEADER;
         final int work;
         try {
-            work = agent.doWork(nowNs);
+            final int done = agent.doWork(nowNs);
+            work = slowCalls.afterCycle() ? 1 : done;
         } catch (KillSwitch.Killed killed) {
             observeLastCommit();
             node.crash("is killed inside a duty cycle");
@@ -288,7 +293,15 @@ final class SimProcess<R> implements StateMachine<R> {
         lastApplied = index;
         world.afterApply(node, index, term, content, stateHash(), reply);
         timed().ifPresent(timed -> world.afterTimed(node, index, timed));
+        spend(world.story().commandNs());
         return reply;
+    }
+
+    /** Makes the call of the machine that runs now last this long, while the loop goes on without it. */
+    void spend(long ns) {
+        if (ns > 0) {
+            slowCalls.spend(ns);
+        }
     }
 
     /** Returns the machine, if it is told the time. */
@@ -331,6 +344,7 @@ final class SimProcess<R> implements StateMachine<R> {
 
     @Override
     public Optional<View> freeze() {
+        viewNs = world.story().drawViewNs();
         return machine.freeze();
     }
 
@@ -349,7 +363,9 @@ final class SimProcess<R> implements StateMachine<R> {
 
     /** A task that waits for the disk takes a while, and none outlives the process. */
     private void runOffLoop(Runnable task) {
-        world.schedule().after(world.drawOffLoop(node.disk().faults()), () -> {
+        final long lastsNs = world.drawOffLoop(node.disk().faults()) + viewNs;
+        viewNs = 0;
+        world.schedule().after(lastsNs, () -> {
             if (!gone && !killSwitch.fired()) {
                 task.run();
                 if (killSwitch.fired()) {

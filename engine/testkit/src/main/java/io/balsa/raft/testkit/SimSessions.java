@@ -128,8 +128,19 @@ final class SimSessions<R> implements SimWorkload<R> {
     }
 
     private void submit(SimNode<R> node, Duration timeout, Consumer<SubmitOutcome<R>> then) {
-        final byte[] command = nextCommand();
-        call(node, agent -> agent.submit(command, timeout), outcome -> {
+        final CompletableFuture<?> unused = submit(node, nextCommand(), timeout, then);
+    }
+
+    /** Submits a command for another kind of client, with all checks. That client may cancel the result. */
+    CompletableFuture<SubmitOutcome<R>> submit(SimNode<R> node, byte[] command, Duration timeout) {
+        return submit(node, command, timeout, outcome -> {});
+    }
+
+    private CompletableFuture<SubmitOutcome<R>> submit(SimNode<R> node, byte[] command, Duration timeout,
+                                                       Consumer<SubmitOutcome<R>> then) {
+        final CompletableFuture<SubmitOutcome<R>> result =
+            node.process().orElseThrow().agent().submit(command, timeout);
+        call(node, agent -> result, outcome -> {
             check(node, command, outcome);
             if (outcome instanceof SubmitOutcome.Rejected<R> rejected) {
                 commands.outcomes().onRejected(node.id(), digest(command), rejected.reason().name());
@@ -137,16 +148,19 @@ final class SimSessions<R> implements SimWorkload<R> {
             requireReply(node, outcome);
             then.accept(outcome);
         });
+        return result;
     }
 
     private <T> void call(SimNode<R> node, Function<RaftAgent<R>, CompletableFuture<T>> call, Consumer<T> then) {
         final SimProcess<R> process = node.process().orElseThrow();
         process.onAccepted();
         process.wake();
-        final CompletableFuture<Void> unused = call.apply(process.agent()).thenAccept(outcome -> {
+        final CompletableFuture<T> unused = call.apply(process.agent()).whenComplete((outcome, cancelled) -> {
             process.onAnswered();
-            world.note(node.id(), "answers ", outcome);
-            world.guarded(() -> then.accept(outcome));
+            if (cancelled == null) {
+                world.note(node.id(), "answers ", outcome);
+                world.guarded(() -> then.accept(outcome));
+            }
         });
     }
 
@@ -163,7 +177,7 @@ final class SimSessions<R> implements SimWorkload<R> {
     }
 
     private void requireReply(SimNode<R> node, SubmitOutcome<R> outcome) {
-        if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
+        if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE) && !world.story().isOverloaded()) {
             throw new Violation("n" + node.id() + " has discarded, or cannot decode, a reply that a client waits for");
         }
     }
@@ -197,7 +211,8 @@ final class SimSessions<R> implements SimWorkload<R> {
                 check(node, sent, outcome);
                 if (sentId.equals(id)) {
                     requireReply(node, outcome);
-                    if (outcome instanceof SubmitOutcome.Applied && random.nextBoolean()) {
+                    if ((outcome instanceof SubmitOutcome.Applied && random.nextBoolean())
+                        || isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
                         begin(id.session(), id.sequence() + 1);
                     } else if (isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED)) {
                         id = null;

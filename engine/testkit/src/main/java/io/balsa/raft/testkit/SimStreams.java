@@ -28,14 +28,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimStreams<R> implements SimWorkload<R> {
     /** The reason with which a client from outside is ended. */
     static final String RUN_IS_OVER = "the run is over";
+    /** The first byte of an ordered command's entry, with the long header. */
+    static final byte ORDERED = 3;
 
     private static final int CLIENTS = 3;
     /** The longest that a caller waits, in election timeouts. */
     private static final int PATIENCE = 12;
     /** The longest that a healthy group may take for the next command, in election timeouts. */
     private static final int RECOVERY = 100;
-    /** The first byte of an ordered command's entry. */
-    private static final byte ORDERED = 3;
     private static final byte SHORT_ORDERED = 6;
 
     private final SimWorld<R> world;
@@ -92,7 +92,7 @@ final class SimStreams<R> implements SimWorkload<R> {
         return configuration != null && Deciders.members(configuration).level() >= Levels.ORDERED_COMMANDS;
     }
 
-    private Client atMember(SimNode<R> node) {
+    Client atMember(SimNode<R> node) {
         return new Client(node.process().orElseThrow().agent().stream(), node.process(), Milestone.ORDERED_AT_MEMBER);
     }
 
@@ -211,11 +211,15 @@ final class SimStreams<R> implements SimWorkload<R> {
         }
 
         void submit(Duration timeout) {
-            final byte[] command = commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES);
+            submit(commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES), timeout);
+        }
+
+        /** Returns nothing for a command that equals an earlier one, which is not sent. */
+        Optional<CompletableFuture<SubmitOutcome<R>>> submit(byte[] command, Duration timeout) {
             final long content = Mix.bytes(new UnsafeBuffer(command), 0, command.length);
             if (order.knows(content)) {
                 commands.outcomes().onRejected(0, content, "never sent");
-                return;
+                return Optional.empty();
             }
             wasUpgraded = wasUpgraded.or(() -> Optional.of(isUpgraded()));
             final CompletableFuture<SubmitOutcome<R>> outcome = stream.submitAsync(command, timeout);
@@ -228,6 +232,12 @@ final class SimStreams<R> implements SimWorkload<R> {
                 home.ifPresent(SimProcess::onAnswered);
                 world.guarded(() -> check(content, answer));
             });
+            return Optional.of(outcome);
+        }
+
+        @Override
+        public String toString() {
+            return home.map(process -> "a stream at n" + process.status().nodeId()).orElse("a stream from outside");
         }
 
         private void check(long content, SubmitOutcome<R> outcome) {
@@ -245,7 +255,7 @@ final class SimStreams<R> implements SimWorkload<R> {
                 case SubmitOutcome.Rejected<R> rejected ->
                     commands.outcomes().onRejected(0, content, rejected.reason().name());
                 case SubmitOutcome.Unknown<R> unknown -> {
-                    if (unknown.cause() == SubmitOutcome.Cause.REPLY_GONE
+                    if ((unknown.cause() == SubmitOutcome.Cause.REPLY_GONE && !world.story().isOverloaded())
                         || (unknown.cause() == SubmitOutcome.Cause.SESSION_EXPIRED && !sessionsExpire)) {
                         throw new Violation(taken + " answers " + unknown + " within the limits");
                     }

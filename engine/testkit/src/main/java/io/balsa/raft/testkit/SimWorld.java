@@ -92,6 +92,25 @@ final class SimWorld<R> {
             return false;
         }
 
+        /** Whether calls of the machines may be slow, and replies outweigh their bound. */
+        default boolean isOverloaded() {
+            return false;
+        }
+
+        /** Returns how long the command that is applied now takes; 0 unless {@link #isOverloaded}. */
+        default long commandNs() {
+            return 0;
+        }
+
+        /** Returns how much longer than usual the view that is frozen now takes to write. */
+        default long drawViewNs() {
+            return 0;
+        }
+
+        /** This node has saved a snapshot of its own state. */
+        default void onSnapshot(SimNode<R> node, SnapshotStore.Snapshot snapshot) {
+        }
+
         /** Whether a storage failure of this node is of our making. */
         default boolean mayFail(SimNode<R> node) {
             return node.disk().hasFailed();
@@ -424,6 +443,7 @@ final class SimWorld<R> {
         public void onSnapshot(int node, SnapshotStore.Snapshot snapshot) {
             note(node, "saves ", snapshot);
             snapshots++;
+            guarded(() -> story.onSnapshot(nodes.get(node), snapshot));
             if (!story.hasSessions() && !hasHashVersion) {
                 guarded(() -> stateMachineSafety.holdsState(node, snapshot.index(), snapshot.stateHash()));
             }

@@ -52,7 +52,14 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
          * A machine that lives in memory runs as one that is {@link io.balsa.raft.spi.OnDisk}: each checkpoint stores
          * what its view writes on a disk of its own, which loses unforced checkpoints, fails, and may be wiped alone.
          */
-        STATE_ON_DISK
+        STATE_ON_DISK,
+        /** Followers are asked for snapshots, and a view takes up to twelve election timeouts to write. */
+        SLOW_VIEWS,
+        /**
+         * Slow calls of the machine without a gap, large replies, and more callers than the group can serve. Checks
+         * that each part gets its turn, the work for each request, and the bytes held. Needs {@link #STREAMS}.
+         */
+        OVERLOAD
     }
 
     public Simulation {
@@ -61,6 +68,9 @@ public record Simulation<R>(Supplier<? extends StateMachine<R>> machine, Command
         features = Set.copyOf(features);
         if (features.contains(Feature.STREAMS) && replies.isEmpty()) {
             throw new IllegalArgumentException("features: streams need sessions; call withSessions first");
+        }
+        if (features.contains(Feature.OVERLOAD) && !features.contains(Feature.STREAMS)) {
+            throw new IllegalArgumentException("features: overload needs streams; add Feature.STREAMS");
         }
     }
 

@@ -32,6 +32,18 @@
  *
  * <p>The simulator takes a machine that lives in memory. With {@code Simulation.Feature.STATE_ON_DISK} it keeps that
  * state on a simulated disk, which loses unforced checkpoints, fails and may be wiped alone.
+ * {@code Simulation.Feature.SLOW_VIEWS} has followers write snapshots for so long that a restore meets a view.
+ *
+ * <p>{@code Simulation.Feature.OVERLOAD} adds spells of slow commands and looks, which lose the loop as they do to a
+ * node's standby thread, large replies beside a small bound, and more callers than the group can serve, some of whom
+ * leave. Every snapshot keeps to the bound, and the work for a request stays within a margin. The recovered group then
+ * goes through three of these trials:
+ * <ul>
+ * <li>While slow calls follow each other, a new leader takes commands, timers fire, the feed delivers, looks run, and
+ * a burst of commands passes a queue of looks.
+ * <li>A remote query runs once, a command of a stream takes one entry, and the work of callers that have left is shed.
+ * <li>A stream gets all its large replies, a closed one leaves no session, and an idle one outlives its session.
+ * </ul>
  *
  * <p>To check an invariant of your own, throw from {@code apply}: the report names the entry and the seed. The package
  * {@code linearizability} checks histories of a whole service, and {@code contract} checks adapters and state machines.

@@ -1,0 +1,102 @@
+package io.balsa.raft.testkit;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.SubmitOutcome;
+
+/** Checks that what streams leave in a healthy group is bounded and given back. */
+final class ByteTrials<R> {
+    /** Their replies weigh twice the bound. */
+    private static final int STREAMED = 64;
+    /** More than any table with tight limits holds. */
+    private static final int SESSIONS = 10;
+
+    private final SimWorld<R> world;
+    private final Crowd<R> crowd;
+    private final SimOverload<R> overload;
+    private final boolean sessionsExpire;
+
+    ByteTrials(SimWorld<R> world, Crowd<R> crowd, SimOverload<R> overload, boolean sessionsExpire) {
+        this.world = world;
+        this.crowd = crowd;
+        this.overload = overload;
+        this.sessionsExpire = sessionsExpire;
+    }
+
+    List<Consumer<Calm<R>>> all() {
+        return sessionsExpire ? List.of(this::anIdleStreamSurvives, this::aClosedStreamLeavesNoSession)
+            : List.of(this::aStreamGetsAllItsLargeReplies, this::aClosedStreamLeavesNoSession);
+    }
+
+    /** The snapshot at the end is weighed as every other one is. */
+    private void aStreamGetsAllItsLargeReplies(Calm<R> calm) {
+        overload.openStream(calm).ifPresent(stream -> {
+            final List<Crowd.Command<R>> commands = submit(calm, stream, STREAMED);
+            final long answered = commands.stream().filter(Crowd.Command::isApplied).count();
+            calm.require(answered == commands.size(),
+                "Bytes: " + stream + " got " + answered + " of " + commands.size() + " replies");
+            calm.leader().process().ifPresent(process -> {
+                process.wake();
+                calm.await("no snapshot is taken", process.agent().takeSnapshot()::isDone);
+            });
+            stream.close();
+        });
+    }
+
+    private void aClosedStreamLeavesNoSession(Calm<R> calm) {
+        overload.openStream(calm).ifPresent(stream -> {
+            final List<LogEntry> entries = crowd.entriesOf(submit(calm, stream, 2), calm.firstIndex());
+            stream.close();
+            calm.pass(2);
+            if (entries.isEmpty() || !calm.leader().isUp()) {
+                return;
+            }
+            final SimProcess<R> process = calm.leader().process().orElseThrow();
+            process.wake();
+            final CompletableFuture<SubmitOutcome<R>> late = process.agent().submit(
+                new CommandId(sessionOf(entries.getLast()), STREAMED), crowd.nextCommand(),
+                Duration.ofNanos(calm.patienceNs() / 2));
+            if (calm.await("a command in a closed session is not answered", late::isDone)) {
+                calm.require(late.resultNow().equals(new SubmitOutcome.Unknown<R>(SubmitOutcome.Cause.SESSION_EXPIRED)),
+                    "Bytes: " + stream + " is closed, and its session answers " + late.resultNow());
+                world.count(Milestone.SESSION_GIVEN_BACK, 1);
+            }
+        });
+    }
+
+    /** Reads the header of an ordered command, long or short. */
+    private static long sessionOf(LogEntry entry) {
+        return ByteBuffer.wrap(entry.command()).order(ByteOrder.LITTLE_ENDIAN)
+            .getLong(1 + (entry.command()[0] == SimStreams.ORDERED ? 2 : 1) * Long.BYTES);
+    }
+
+    private void anIdleStreamSurvives(Calm<R> calm) {
+        overload.openStream(calm).ifPresent(stream -> {
+            if (submit(calm, stream, 1).stream().allMatch(Crowd.Command::isApplied)) {
+                for (int left = SESSIONS; left > 0; left--) {
+                    calm.leader().process().ifPresent(process -> {
+                        process.wake();
+                        calm.await("no session is opened",
+                            process.agent().openSession(Duration.ofNanos(calm.patienceNs() / 2))::isDone);
+                    });
+                }
+                calm.require(submit(calm, stream, 1).stream().allMatch(Crowd.Command::isApplied),
+                    "Bytes: " + stream + " was idle while other sessions were opened, and takes no more commands");
+                world.count(Milestone.IDLE_STREAM_RENEWED, 1);
+            }
+            stream.close();
+        });
+    }
+
+    private List<Crowd.Command<R>> submit(Calm<R> calm, SimStreams<R>.Client stream, int count) {
+        final List<Crowd.Command<R>> commands = crowd.submit(stream, count, 2 * calm.patienceNs());
+        calm.await(stream + " is not answered", () -> commands.stream().allMatch(one -> one.outcome().isDone()));
+        return commands;
+    }
+}

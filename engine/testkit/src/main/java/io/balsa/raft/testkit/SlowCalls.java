@@ -1,0 +1,72 @@
+package io.balsa.raft.testkit;
+
+import java.util.concurrent.Executor;
+
+import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.VirtualStandby;
+import io.balsa.raft.testkit.checks.Violation;
+
+/**
+ * Lets calls of one process's state machine take virtual time. Such a call runs at once and loses the loop, as it would
+ * to the standby thread. The node's cycles go on without it, and get its result when its time is over.
+ */
+final class SlowCalls implements VirtualStandby {
+    private final SimWorld<?> world;
+    private final SimNode<?> node;
+    private final Executor offLoop;
+    private final Runnable wake;
+    private Baton baton;
+    /** The length of the call that has lost the loop in this cycle, or 0. */
+    private long takenNs;
+
+    SlowCalls(SimWorld<?> world, SimNode<?> node, Executor offLoop, Runnable wake) {
+        this.world = world;
+        this.node = node;
+        this.offLoop = offLoop;
+        this.wake = wake;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        offLoop.execute(task);
+    }
+
+    @Override
+    public void watch(Baton agents) {
+        baton = agents;
+        baton.watch();
+    }
+
+    /** The caller of a slow call reads the time of its return, which even a slow clock has reached by then. */
+    @Override
+    public long nowNs() {
+        return node.clock() + takenNs - takenNs / 8;
+    }
+
+    /** Makes the call that runs now last this long. */
+    void spend(long ns) {
+        final long call = baton.call();
+        if (call == Baton.FREE || !baton.take(call)) {
+            throw new Violation("n" + node.id() + " calls its state machine where the loop cannot be taken");
+        }
+        takenNs = ns;
+        world.note(node.id(), "begins a call of ns ", ns);
+        world.count(Milestone.SLOW_CALL, 1);
+    }
+
+    /** Ends a cycle. If a call has lost the loop in it, holds that call's result back and returns true. */
+    boolean afterCycle() {
+        if (takenNs == 0) {
+            return false;
+        }
+        baton.pickUp(); // the call has returned already, so the baton goes through the steps to "away" once more
+        baton.enter();
+        baton.take(baton.call());
+        world.schedule().after(takenNs, () -> {
+            baton.leave();
+            wake.run();
+        });
+        takenNs = 0;
+        return true;
+    }
+}

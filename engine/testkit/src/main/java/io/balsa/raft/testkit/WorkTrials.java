@@ -1,0 +1,110 @@
+package io.balsa.raft.testkit;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+import io.balsa.raft.Reading;
+
+/** Checks that a group with more callers than it can serve works once for each, and for none that has left. */
+final class WorkTrials<R> {
+    private static final int QUERIES = 12;
+    private static final int STREAMED = 40;
+    /** For so many election timeouts impatient callers arrive, four times as fast as they are served. */
+    private static final int RUSH = 6;
+    /** So many election timeouts after the last of them has left, the members have no work left. */
+    private static final int AFTERMATH = 5;
+
+    private final SimWorld<R> world;
+    private final Crowd<R> crowd;
+    private final SimOverload<R> overload;
+    private final RandomGenerator random;
+
+    WorkTrials(SimWorld<R> world, Crowd<R> crowd, SimOverload<R> overload, RandomGenerator random) {
+        this.world = world;
+        this.crowd = crowd;
+        this.overload = overload;
+        this.random = random;
+    }
+
+    List<Consumer<Calm<R>>> all() {
+        return List.of(this::aQueryRunsOnce, this::noQueryBeginsForACallerThatHasLeft, this::aCommandTakesOneEntry,
+            this::commandsOfCallersThatHaveLeftAreShed);
+    }
+
+    private void aQueryRunsOnce(Calm<R> calm) {
+        final List<Crowd.Query> queries = ask(calm, 2 * calm.patienceNs());
+        if (!queries.isEmpty() && calm.await("a queue of remote queries is not answered",
+            () -> queries.stream().allMatch(query -> query.outcome().isDone()))) {
+            calm.pass(2);
+            final int runs = queries.stream().mapToInt(Crowd.Query::runs).sum();
+            calm.require(runs == QUERIES, "Work: " + QUERIES + " remote queries were run " + runs + " times");
+            world.count(Milestone.QUERY_RUN_ONCE, QUERIES);
+        }
+    }
+
+    private void noQueryBeginsForACallerThatHasLeft(Calm<R> calm) {
+        final boolean cancels = random.nextBoolean();
+        final List<Crowd.Query> queries = ask(calm, cancels ? calm.patienceNs() : calm.timeoutNs());
+        calm.pass(1);
+        if (cancels) {
+            queries.forEach(query -> query.outcome().cancel(false));
+        }
+        calm.pass(AFTERMATH);
+        for (final Crowd.Query query : queries) {
+            calm.require(query.lateNs() <= calm.timeoutNs(), "Work: a remote query began " + query.lateNs() / 1_000_000
+                + " ms after its caller had " + (cancels ? "cancelled it" : "timed out"));
+            world.count(Milestone.QUERY_SHED, query.runs() == 0 ? 1 : 0);
+        }
+    }
+
+    /** Asks for four election timeouts of work at once, where there are clients outside. */
+    private List<Crowd.Query> ask(Calm<R> calm, long timeoutNs) {
+        final Reading reading = random.nextBoolean() ? Reading.LEADER : Reading.ANYWHERE;
+        return Stream.generate(() -> crowd.query(reading, calm.timeoutNs() / 3, timeoutNs))
+            .limit(crowd.outside().isPresent() ? QUERIES : 0).toList();
+    }
+
+    private void aCommandTakesOneEntry(Calm<R> calm) {
+        overload.openStream(calm).ifPresent(stream -> {
+            crowd.slowCommandsTo(calm.timeoutNs() / 6);
+            final List<Crowd.Command<R>> commands = crowd.submit(stream, STREAMED, 2 * calm.patienceNs());
+            if (calm.await("a stream of slow commands is not answered",
+                () -> commands.stream().allMatch(command -> command.outcome().isDone())) && stream.isOpen()) {
+                final int entries = crowd.entriesOf(commands, calm.firstIndex()).size();
+                calm.require(entries <= commands.size(),
+                    "Work: " + commands.size() + " commands of " + stream + " took " + entries + " entries");
+                world.count(Milestone.COMMAND_LOGGED_ONCE, entries);
+            }
+            stream.close();
+        });
+    }
+
+    private void commandsOfCallersThatHaveLeftAreShed(Calm<R> calm) {
+        final long timeoutNs = calm.timeoutNs();
+        final SimNode<R> node = calm.anyMember(random);
+        final long endNs = world.schedule().now() + RUSH * timeoutNs;
+        final List<Crowd.Command<R>> commands = new ArrayList<>();
+        crowd.slowCommandsTo(timeoutNs / 4);
+        calm.repeat(() -> {
+            if (world.schedule().now() < endNs && node.isUp()) {
+                commands.add(crowd.submit(node, 2 * timeoutNs));
+                final Crowd.Command<R> left = crowd.submit(node, calm.patienceNs());
+                commands.add(left);
+                world.schedule().after(2 * timeoutNs, () -> {
+                    left.outcome().cancel(false);
+                    node.process().ifPresent(SimProcess::wake);
+                });
+            }
+        });
+        calm.pass(RUSH + 2 + AFTERMATH);
+        final long appliedIndex = node.process().map(process -> process.agent().status().appliedIndex()).orElse(0L);
+        final int waiting = crowd.entriesOf(commands, appliedIndex).size();
+        calm.require(waiting == 0, "Work: " + AFTERMATH + " election timeouts after the last of " + commands.size()
+            + " callers has left n" + node.id() + ", " + waiting + " of their commands wait in its log");
+        world.count(Milestone.COMMAND_SHED,
+            Math.max(0, commands.size() - crowd.entriesOf(commands, calm.firstIndex()).size()));
+    }
+}
