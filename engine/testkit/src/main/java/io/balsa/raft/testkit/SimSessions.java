@@ -53,8 +53,10 @@ final class SimSessions<R> implements SimWorkload<R> {
 
     /** In every other run sessions expire all the time, and each process is given other limits. */
     StateMachine<R> wrap(StateMachine<R> machine) {
+        final SessionLimits limits =
+            tightLimits ? new SessionLimits(2 + random.nextInt(8), 2 + random.nextInt(30)) : SessionLimits.DEFAULT;
         return ExactlyOnce.of(machine, codec,
-            tightLimits ? new SessionLimits(2 + random.nextInt(8), 2 + random.nextInt(30)) : SessionLimits.DEFAULT);
+            world.story().isOverloaded() ? limits.withReplyBytes(LargeReplies.BOUND_BYTES) : limits);
     }
 
     boolean sessionsExpire() {
