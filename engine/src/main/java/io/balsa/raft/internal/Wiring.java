@@ -194,7 +194,8 @@ public final class Wiring<R> {
         snapshots = new Snapshots(onDisk.isPresent() ? config.withSnapshots(0, config.keepLogBytes()) : config, log,
             storage.snapshots(), offLoop.new Lane(), events);
         final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;
-        stages = applyClock == null ? Stages.withoutClock() : new Stages(applyClock);
+        stages = applyClock == null || offLoopExecutor instanceof VirtualStandby ? Stages.withoutClock()
+            : new Stages(applyClock);
         looks = new Looks(config.maxPending());
         applier = new Applier<>(log, storage.snapshots(), snapshots, looks, stateMachine, checks, baton,
             clock, config.applyBudget().toNanos(), config.heartbeatInterval().toNanos() / 2);
