@@ -14,14 +14,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may call it; calls that overlap are taken in either order. A stream has a session of its own, and ends
  * with its process. A caller that outlives its process names its commands with a {@link CommandId} instead.
  *
+ * <p>A stream that has been idle for a second gives its session back. Its next command takes one more round trip.
+ *
  * @param <C> the commands
  * @param <R> the replies
  */
 @NullMarked
 public interface CommandStream<C, R extends @Nullable Object> extends AutoCloseable {
     /**
-     * Adds a command to the stream. The call waits only while 1,024 commands or 16 MiB are under
-     * way, and that counts for {@code timeout}; in the state machine or a completion it never waits.
+     * Adds a command to the stream. The call waits for room, and that counts for {@code timeout}. A stream has room for
+     * as many commands as it has completed in the last tenths of a second: 8 at first, and 1,024 or 16 MiB at most. In
+     * the state machine or a completion the call never waits, and may use all 1,024.
      *
      * <ul>
      * <li>{@code Applied}: the command and all before it are applied.
@@ -43,7 +46,7 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
 
     /**
      * Rejects new commands, and returns at once. The stream goes on until each earlier command has an outcome; those
-     * that are {@code Unknown} by then stay so.
+     * that are {@code Unknown} by then stay so. Then it closes its session; below level 8 it frees the replies.
      */
     @Override
     void close();

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its owner calls {@link #doWork} from one thread at a time: after each new command or answer, and at
  * {@link #dueNs}. After a failed attempt the agent pauses and sends the first unanswered command alone. Each answer
- * then lets one more be under way.
+ * then lets one more be under way. A stream that is idle or has ended gives its session back.
  *
  * @param <R> the replies
  */
@@ -37,17 +36,15 @@ public final class StreamAgent<R extends @Nullable Object> {
     /** The most commands that a stream has under way. */
     public static final int WINDOW = 1024;
 
-    /** A command takes one place in the window, and one more for each so many bytes. */
-    private static final int PLACE_BYTES = 16 << 10;
     private static final long LEAST_PAUSE_NS = 1_000_000;
     private static final long MOST_PAUSE_NS = 64 * LEAST_PAUSE_NS;
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long NO_SESSION = 0;
 
     private final Route<R> route;
     private final int window;
     private final int maxCommandBytes;
-    private final Semaphore places;
+    private final StreamWindow limits;
+    private final StreamSession session;
     private final Queue<Command<R>> arrivals = new ConcurrentLinkedQueue<>();
     /** The commands from {@link #firstUnanswered} to before {@link #next}, each at its sequence modulo the window. */
     private final @Nullable Command<R>[] numbered;
@@ -55,17 +52,9 @@ public final class StreamAgent<R extends @Nullable Object> {
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
 
-    private long session = NO_SESSION;
-    private @Nullable CompletableFuture<SubmitOutcome<Long>> opening;
     private long firstUnanswered = 1;
     private long firstUnsent = 1;
     private long next = 1;
-    /** The {@link #firstUnanswered} of the last attempt: the group keeps the replies from there on. */
-    private long keptFrom = 1;
-    private byte @Nullable [] lastApplied;
-    private int mostUnderWay;
-    /** The places that the next {@link #doWork} gives to the callers who wait for room. */
-    private int freedPlaces;
     private long cycleNs;
     private long pauseNs;
     private long resumeNs;
@@ -85,22 +74,42 @@ public final class StreamAgent<R extends @Nullable Object> {
 
         /** Makes one attempt, as {@link RaftNode#submitInOrder} does. The array must stay unchanged. */
         CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command);
+
+        /**
+         * Closes a session, as {@link RaftNode#closeSession} does. {@code NOT_UPGRADED}, the default, says that the
+         * session stays open. No outcome of this request ends the stream.
+         */
+        default CompletableFuture<? extends SubmitOutcome<?>> closeSession(long session) {
+            return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
+        }
+
+        /**
+         * Returns the encoded length of a reply; the agent calls it as it takes the outcome of an attempt. With the
+         * default, 0, large replies leave the window as it is.
+         */
+        default int replyBytes() {
+            return 0;
+        }
     }
 
     private static final class Command<R extends @Nullable Object> {
         final byte[] bytes;
         final int places;
         final long timeoutNs;
+        /** The timeout less the wait for room. */
+        final long leftNs;
         final CompletableFuture<SubmitOutcome<R>> outcome = new CompletableFuture<>();
+        long takenNs;
         long deadlineNs;
         boolean isApplied;
         @Nullable
         CompletableFuture<SubmitOutcome<R>> attempt;
 
-        Command(byte[] bytes, int places, long timeoutNs) {
+        Command(byte[] bytes, int places, long timeoutNs, long leftNs) {
             this.bytes = bytes;
             this.places = places;
             this.timeoutNs = timeoutNs;
+            this.leftNs = leftNs;
         }
     }
 
@@ -110,17 +119,22 @@ public final class StreamAgent<R extends @Nullable Object> {
      * @param window          the most commands under way, 1 to {@link #WINDOW}
      * @param maxCommandBytes longer commands are rejected
      */
-    @SuppressWarnings("unchecked") // the array stays within this class
     public StreamAgent(Route<R> route, int window, int maxCommandBytes) {
+        this(route, window, maxCommandBytes, StreamSession.NONE);
+    }
+
+    /** Makes the agent of a stream that begins with this session, which is open and has had no command. */
+    @SuppressWarnings("unchecked") // the array stays within this class
+    public StreamAgent(Route<R> route, int window, int maxCommandBytes, long session) {
         if (window < 1 || window > WINDOW) {
             throw new IllegalArgumentException("window: 1 to " + WINDOW + " commands, not " + window);
         }
         this.route = Objects.requireNonNull(route, "route");
         this.window = window;
         this.maxCommandBytes = maxCommandBytes;
-        places = new Semaphore(window);
+        limits = new StreamWindow(window);
+        this.session = new StreamSession(route, session);
         numbered = (Command<R>[]) new Command<?>[window];
-        mostUnderWay = window;
     }
 
     /**
@@ -166,19 +180,20 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     private CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom) {
-        long leftNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        long leftNs = timeoutNs;
         if (bytes.length > maxCommandBytes || closed) {
             return rejected(closed ? Reason.STOPPED : Reason.TOO_LARGE);
         }
         final byte[] copy = bytes.clone();
-        final int needed = Math.min(window, 1 + bytes.length / PLACE_BYTES);
-        if (!places.tryAcquire(needed)) {
+        final int needed = limits.placesFor(bytes.length);
+        if (!limits.take(needed, waitsForRoom)) {
             if (!waitsForRoom) {
                 return rejected(Reason.OVERLOADED);
             }
             final long startNs = System.nanoTime();
             try {
-                if (!places.tryAcquire(needed, leftNs, TimeUnit.NANOSECONDS)) {
+                if (!limits.await(needed, leftNs)) {
                     return rejected(Reason.OVERLOADED);
                 }
             } catch (InterruptedException e) {
@@ -187,7 +202,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             }
             leftNs = Math.max(0, leftNs - (System.nanoTime() - startNs));
         }
-        final Command<R> command = new Command<>(copy, needed, leftNs);
+        final Command<R> command = new Command<>(copy, needed, timeoutNs, leftNs);
         arrivals.add(command);
         if (ended) { // read after the add: either the end sees this command, or this thread sees the end
             rejectArrivals();
@@ -212,9 +227,17 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
     }
 
-    /** Returns whether the stream has ended, so that its owner can drop it. Any thread. */
+    /** Returns whether the stream has ended, so that all its commands have outcomes. Any thread. */
     public boolean hasEnded() {
         return ended;
+    }
+
+    /**
+     * Returns whether the stream has ended and has given its session back, or has tried that for ten seconds. An owner
+     * that drops it earlier may leave the session to expire. Owner's thread.
+     */
+    public boolean hasLeft() {
+        return ended && !session.isBusy();
     }
 
     /** As {@link CommandStream#failure}. Any thread. */
@@ -230,19 +253,19 @@ public final class StreamAgent<R extends @Nullable Object> {
      */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
+        int work = session.doWork(nowNs, firstUnanswered == next); // before a command that follows an idle time
         if (ended) {
-            return 0;
+            return work;
         }
         final boolean wasClosed = closed; // read first, so that all commands from before the close are taken
-        int work = number() + releasePlaces();
+        work += number() + limits.adjust(nowNs);
         if (nowNs >= resumeNs && firstUnsent < next) {
-            work += session == NO_SESSION ? open() : send();
+            work += session.isReady() ? send() : prepareSession();
         }
         if (nowNs >= timeoutDueNs) {
             work += answerOverdue();
         }
         if (wasClosed && !ended && !isWaitedFor()) {
-            releaseReplies();
             end(failure, new SubmitOutcome.Unknown<>(Cause.STOPPED));
             work++;
         }
@@ -252,9 +275,10 @@ public final class StreamAgent<R extends @Nullable Object> {
     /** Returns when {@link #doWork} is due without a new command or answer, or {@link Long#MAX_VALUE}. */
     public long dueNs() {
         if (ended || firstUnanswered == next) {
-            return NEVER;
+            return session.dueNs();
         }
-        return resumeNs > cycleNs ? Math.min(resumeNs, timeoutDueNs) : timeoutDueNs;
+        final long dueNs = session.isBusy() ? Math.min(session.dueNs(), timeoutDueNs) : timeoutDueNs;
+        return resumeNs > cycleNs ? Math.min(resumeNs, dueNs) : dueNs;
     }
 
     /** Ends the stream at once: its unanswered commands are {@code Unknown}. On the owner's thread; idempotent. */
@@ -262,10 +286,21 @@ public final class StreamAgent<R extends @Nullable Object> {
         end(Optional.of(reason), new SubmitOutcome.Unknown<>(Cause.STOPPED));
     }
 
+    /**
+     * Gives up the attempts from this sequence on, and repeats them without a pause. A route calls it when a member has
+     * answered the commands before it, and has taken no more for now. On the owner's thread.
+     */
+    public void repeatFrom(long sequence) {
+        final long first = Math.max(sequence, firstUnanswered);
+        cancelAttempts(first);
+        firstUnsent = Math.min(firstUnsent, first);
+    }
+
     private int number() {
         int taken = 0;
         for (Command<R> command = arrivals.poll(); command != null; command = arrivals.poll()) {
-            command.deadlineNs = cycleNs + Math.min(command.timeoutNs, NEVER - cycleNs);
+            command.takenNs = cycleNs;
+            command.deadlineNs = cycleNs + Math.min(command.leftNs, NEVER - cycleNs);
             timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs);
             numbered[(int) (next++ % window)] = command;
             taken++;
@@ -277,17 +312,15 @@ public final class StreamAgent<R extends @Nullable Object> {
         return Objects.requireNonNull(numbered[(int) (sequence % window)]);
     }
 
-    private int open() {
-        if (opening != null) {
+    private int prepareSession() {
+        if (session.isBusy()) {
             return 0;
         }
-        opening = route.openSession();
-        whenAnswered(opening, outcome -> {
-            opening = null;
-            if (outcome instanceof SubmitOutcome.Applied<Long> opened) {
-                session = opened.reply();
+        limits.onNewSession();
+        whenAnswered(session.prepare(), outcome -> {
+            if (session.onPrepared(outcome)) {
                 pauseNs = 0;
-            } else if (outcome instanceof SubmitOutcome.Rejected<Long> no && no.reason() == Reason.NOT_UPGRADED) {
+            } else if (outcome instanceof SubmitOutcome.Rejected<?> no && no.reason() == Reason.NOT_UPGRADED) {
                 end(Optional.of("a stream needs a group of level 5: run this version on all members, then ask for"
                     + " Change.upgrade() or `member upgrade`"), new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
             } else {
@@ -299,12 +332,11 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     private int send() {
         int sent = 0;
-        while (!ended && cycleNs >= resumeNs && firstUnsent < Math.min(next, firstUnanswered + mostUnderWay)) {
+        while (!ended && cycleNs >= resumeNs && firstUnsent < Math.min(next, firstUnanswered + limits.mostSent())) {
             final long sequence = firstUnsent++;
             final Command<R> command = at(sequence);
             if (!command.isApplied) {
-                keptFrom = firstUnanswered;
-                command.attempt = route.submit(new CommandId(session, sequence, firstUnanswered), command.bytes);
+                command.attempt = route.submit(session.name(sequence, firstUnanswered), command.bytes);
                 whenAnswered(command.attempt, outcome -> onAnswer(command, outcome));
                 sent++;
             }
@@ -338,6 +370,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             onApplied(command, outcome);
         } else if (isUnknown(outcome, Cause.SESSION_EXPIRED)) {
             // Another session would not know which of the unanswered commands were applied.
+            session.forget();
             end(Optional.of("the stream's session has expired: read the state and open another stream, and raise the"
                 + " SessionLimits if this happens often"), outcome);
         } else if (outcome instanceof SubmitOutcome.Rejected<R> no && no.reason() == Reason.TOO_LARGE) {
@@ -355,40 +388,27 @@ public final class StreamAgent<R extends @Nullable Object> {
     private void onApplied(Command<R> command, SubmitOutcome<R> outcome) {
         command.isApplied = true;
         pauseNs = 0;
-        mostUnderWay = Math.min(window, mostUnderWay + 1);
+        limits.onReply(route.replyBytes(), !(outcome instanceof SubmitOutcome.Applied));
         while (firstUnanswered < next && at(firstUnanswered).isApplied) {
             final Command<R> first = at(firstUnanswered);
+            session.onApplied(firstUnanswered, first.bytes);
             numbered[(int) (firstUnanswered++ % window)] = null;
-            lastApplied = first.bytes;
-            freedPlaces += first.places;
-        }
-        if (!places.hasQueuedThreads()) { // a caller that waits is woken once for a batch of answers
-            releasePlaces();
+            limits.onAnswered(first.places, first.takenNs, first.timeoutNs);
         }
         firstUnsent = Math.max(firstUnsent, firstUnanswered);
         command.outcome.complete(outcome);
     }
 
-    private int releasePlaces() {
-        final int freed = freedPlaces;
-        if (freed > 0) {
-            freedPlaces = 0;
-            places.release(freed);
-        }
-        return freed;
-    }
-
     /** Gives up the attempts under way: the group passes over all that follow a missing command. */
     private void goBack() {
-        cancelAttempts();
-        firstUnsent = firstUnanswered;
-        mostUnderWay = 1;
+        repeatFrom(firstUnanswered);
+        limits.onFailure();
         pause();
     }
 
-    private void cancelAttempts() {
+    private void cancelAttempts(long first) {
         final CancellationException cancelled = new CancellationException(); // cancel() makes a stack trace for each
-        for (long sequence = firstUnanswered; sequence < firstUnsent; sequence++) {
+        for (long sequence = first; sequence < firstUnsent; sequence++) {
             final Command<R> command = at(sequence);
             if (command.attempt != null) {
                 command.attempt.completeExceptionally(cancelled);
@@ -426,14 +446,6 @@ public final class StreamAgent<R extends @Nullable Object> {
         return false;
     }
 
-    /** Repeats the last applied command, so that the group drops the replies before it: they count for its limits. */
-    @SuppressWarnings("FutureReturnValueIgnored") // if this is lost, the replies go when the session expires
-    private void releaseReplies() {
-        if (lastApplied != null && keptFrom < firstUnanswered - 1) {
-            route.submit(new CommandId(session, firstUnanswered - 1), lastApplied);
-        }
-    }
-
     private void end(Optional<String> reason, SubmitOutcome<R> unanswered) {
         if (ended) {
             return;
@@ -441,16 +453,13 @@ public final class StreamAgent<R extends @Nullable Object> {
         failure = reason;
         closed = true;
         ended = true;
-        lastApplied = null;
-        if (opening != null) {
-            opening.cancel(false);
-        }
-        cancelAttempts();
-        releasePlaces();
+        cancelAttempts(firstUnanswered);
+        session.end(cycleNs);
+        limits.releaseFreed();
         while (firstUnanswered < next) {
             final Command<R> command = at(firstUnanswered);
             numbered[(int) (firstUnanswered++ % window)] = null;
-            places.release(command.places);
+            limits.release(command.places);
             command.outcome.complete(unanswered);
         }
         rejectArrivals();
@@ -458,7 +467,7 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     private void rejectArrivals() {
         for (Command<R> command = arrivals.poll(); command != null; command = arrivals.poll()) {
-            places.release(command.places);
+            limits.release(command.places);
             command.outcome.complete(new SubmitOutcome.Rejected<>(Reason.STOPPED));
         }
     }

@@ -30,10 +30,18 @@
  * {@code SESSION_EXPIRED}; a command that is {@code Unknown} then was applied once or never, and only the state can
  * tell.
  * <ul>
- * <li>{@code submitAsync} answers {@code OVERLOADED} if the window of commands under way stays full for its timeout.
- * That window is at most a sixteenth of the replies that the {@code SessionLimits} allow.
+ * <li>{@code submitAsync} answers {@code OVERLOADED} if it gets no room in time. A stream has room for the commands
+ * that it completes in 200 ms. On a long round trip that time grows to one and a half trips, up to 750 ms and a third
+ * of the timeout. After late answers a caller stops waiting early, while a command could still be completed in time.
+ * The room is at most a sixteenth of the replies that the {@code SessionLimits} allow.
+ * <li>A stream sends four commands before it has seen a reply, and then as many as have replies of 4 MiB together,
+ * judged by the latest ones. Where replies grow all at once, a client can lose some of those under way.
+ * <li>A stream closes its session when it ends, and when all its commands have been answered for a second. Below level
+ * 8 an idle stream keeps its session, and repeats its last command without effect to learn whether the session lives.
+ * So {@code SESSION_EXPIRED} ends a stream only while it has commands under way, or within that second.
  * <li>To take the replies in order, join the futures in order.
- * <li>{@code node.stop} waits for a closed stream to end. A stream also ends when its member stops or is removed.
+ * <li>{@code node.stop} waits for a closed stream to end, and four election timeouts at most for its session to close.
+ * A stream also ends when its member stops or is removed.
  * <li>Keep one stream for many commands. Each has a session, costs a little in every cycle until it is closed, and may
  * hold its 16 MiB twice. Streams do not count for {@code maxPending} and {@code proposalBytes}.
  * <li>Streams need level 5. Below it a stream ends with {@code NOT_UPGRADED}, once a read has confirmed the level. At
@@ -94,7 +102,7 @@
  * <tr><td>its log begins later <td>raise {@code keepLogBytes} (64 MiB before the newest snapshot); another member may
  * reach further back
  * <tr><td>the next command is older than {@code enableFeed}, or than the last 4,096 runs of entries without effect
- * <td>enable the feed early, and keep up. Closing a stream may add a run, so keep streams open
+ * <td>enable the feed early, and keep up. Below level 8, closing a stream or resuming an idle one may add a run
  * <tr><td>the position is of another cluster or history, as after a restore or an unsafe recovery <td>none
  * </table>
  *

@@ -35,6 +35,9 @@ class StreamAgentTest {
     private final List<CompletableFuture<SubmitOutcome<Long>>> attempts = new ArrayList<>();
     private final List<CommandId> ids = new ArrayList<>();
     private final List<byte[]> sent = new ArrayList<>();
+    private final List<Long> closed = new ArrayList<>();
+    private CompletableFuture<SubmitOutcome<Long>> closing =
+        CompletableFuture.completedFuture(new Rejected<>(Reason.NOT_UPGRADED));
     private final StreamAgent.Route<Long> route = new StreamAgent.Route<>() {
         @Override
         public CompletableFuture<SubmitOutcome<Long>> openSession() {
@@ -48,6 +51,12 @@ class StreamAgentTest {
             sent.add(command);
             attempts.add(new CompletableFuture<>());
             return attempts.getLast();
+        }
+
+        @Override
+        public CompletableFuture<SubmitOutcome<Long>> closeSession(long session) {
+            closed.add(session);
+            return closing;
         }
     };
     private final StreamAgent<Long> agent = new StreamAgent<>(route, 4, 100_000);
@@ -189,6 +198,110 @@ class StreamAgentTest {
         assertTrue(agent.hasEnded());
         assertEquals(Optional.empty(), agent.failure());
         assertEquals(id(3, 3), ids.getLast());
+    }
+
+    @Test
+    void aClosedStreamClosesItsSessionAndLeavesWhenThatIsAnswered() {
+        closing = new CompletableFuture<>();
+        underWay(3, FOREVER);
+        attempts.forEach(attempt -> attempt.complete(APPLIED));
+        agent.close();
+        passes(0);
+        assertEquals(List.of(SESSION), closed);
+        assertTrue(agent.hasEnded() && !agent.hasLeft());
+        closing.complete(APPLIED);
+        assertTrue(agent.hasLeft());
+        assertEquals(3, attempts.size());
+    }
+
+    @Test
+    void aFailedStreamTriesToCloseItsSessionForTenSeconds() {
+        closing = new CompletableFuture<>();
+        final CompletableFuture<SubmitOutcome<Long>> outcome = underWay(1, FOREVER).getFirst();
+        agent.stop("stopped");
+        assertEquals(new Unknown<Long>(Cause.STOPPED), outcome.getNow(null));
+        assertEquals(10_000 * MS, agent.dueNs());
+        passes(10_000);
+        assertTrue(closing.isCancelled() && agent.hasLeft());
+        assertEquals(Long.MAX_VALUE, agent.dueNs());
+    }
+
+    @Test
+    void aSessionThatIsOpenedAfterTheEndIsClosed() {
+        assertFalse(agent.submit(new byte[1], Duration.ZERO).isDone());
+        agent.close();
+        passes(0);
+        assertTrue(agent.hasEnded() && !agent.hasLeft());
+        openings.getLast().complete(new Applied<>(1, SESSION));
+        assertEquals(List.of(SESSION), closed);
+        assertTrue(agent.hasLeft() && attempts.isEmpty());
+    }
+
+    /** Applies one command, lets the stream idle, and submits a second. */
+    private CompletableFuture<SubmitOutcome<Long>> submitAfterIdling() {
+        underWay(1, FOREVER);
+        attempts.getLast().complete(APPLIED);
+        passes(0);
+        passes(999);
+        assertEquals(List.of(), closed);
+        final CompletableFuture<SubmitOutcome<Long>> second = agent.submit(new byte[] {2}, FOREVER);
+        passes(1);
+        assertEquals(List.of(SESSION), closed);
+        return second;
+    }
+
+    private void assertGoesOnInANewSession(CompletableFuture<SubmitOutcome<Long>> second) {
+        passes(0);
+        assertEquals(2, openings.size());
+        openings.getLast().complete(new Applied<>(1, SESSION + 1));
+        passes(0);
+        assertEquals(new CommandId(SESSION + 1, 2, 2), ids.getLast());
+        attempts.getLast().complete(APPLIED);
+        assertEquals(APPLIED, second.getNow(null));
+    }
+
+    @Test
+    void anIdleStreamClosesItsSessionAndOpensAnother() {
+        closing = CompletableFuture.completedFuture(APPLIED);
+        assertGoesOnInANewSession(submitAfterIdling());
+        assertEquals(2, attempts.size());
+    }
+
+    @Test
+    void aSessionThatMayBeClosedIsNeverUsedAgain() {
+        closing = CompletableFuture.completedFuture(new Unknown<>(Cause.TIMEOUT));
+        assertGoesOnInANewSession(submitAfterIdling());
+    }
+
+    @Test
+    void anIdleSessionThatCannotBeClosedIsConfirmedByTheLastAppliedCommand() {
+        assertFalse(submitAfterIdling().isDone());
+        attempts.getLast().complete(new Unknown<>(Cause.TIMEOUT));
+        passes(1);
+        assertEquals(List.of(id(1, 1), id(1, 1), id(1, 1)), ids);
+        assertArrayEquals(sent.getFirst(), sent.getLast());
+        attempts.getLast().complete(APPLIED);
+        passes(0);
+        assertEquals(id(2, 2), ids.getLast());
+    }
+
+    @Test
+    void anIdleSessionThatHasExpiredIsReplacedBeforeTheNextCommandLeaves() {
+        final CompletableFuture<SubmitOutcome<Long>> second = submitAfterIdling();
+        attempts.getLast().complete(new Unknown<>(Cause.SESSION_EXPIRED));
+        assertGoesOnInANewSession(second);
+        assertEquals(3, attempts.size());
+    }
+
+    @Test
+    void aStreamWithAnUnansweredCommandKeepsItsSessionHoweverLongThatTakes() {
+        underWay(1, Duration.ofMillis(1));
+        passes(60_000);
+        passes(60_000);
+        assertEquals(List.of(), closed);
+        attempts.getLast().complete(new Unknown<>(Cause.SESSION_EXPIRED)); // an earlier copy may have been applied
+        assertTrue(agent.hasLeft());
+        assertEquals(1, openings.size());
     }
 
     @Test

@@ -198,7 +198,11 @@ public final class BalsaClient implements AutoCloseable {
         return new Admin(runner);
     }
 
-    /** Ends the streams, whose unanswered commands are {@code Unknown}, and fails the calls under way. Idempotent. */
+    /**
+     * Closes the streams, and waits up to five seconds for their commands and one more for their sessions to close.
+     * Then unanswered commands are {@code Unknown}, and the other calls under way fail. On an interrupted thread, or in
+     * a codec of replies, it skips the wait. Idempotent.
+     */
     @Override
     public void close() {
         runner.close();

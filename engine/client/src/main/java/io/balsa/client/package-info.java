@@ -20,8 +20,9 @@
  *
  * <h2>Streams</h2>
  * A client's stream has the order, outcomes and window of a member's. {@code REPLY_GONE} also stands for a reply that
- * is unreadable or too long. When a port or its node refuses a command, the stream's unanswered commands are
- * {@code Unknown}, since a newer member may have accepted a copy.
+ * is unreadable or too long; the client logs the reason for a stream's first unreadable one. When a port or its node
+ * refuses a command, the stream's unanswered commands are {@code Unknown}, since a newer member may have accepted a
+ * copy. A port takes as many commands of a stream as have replies of 8 MiB together, and the client repeats the rest.
  *
  * <p><b>List only ports of the group.</b> A stream outlasts an outage of any length, with one exception: if a listed
  * port answers that it does not serve the group, and the members stay silent for about 30 rounds of attempts, the

@@ -7,6 +7,7 @@ import static io.balsa.client.Tally.SUM;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -123,6 +124,34 @@ class RemoteTest {
     private static void assertFails(String words, Executable call) {
         final String message = assertThrows(RaftException.class, call).getMessage();
         assertTrue(message.contains(words) && message.lines().count() == 1, message);
+    }
+
+    @Test
+    void closingAClientWaitsForItsCommands() {
+        final List<CompletableFuture<SubmitOutcome<Long>>> outcomes;
+        try (BalsaClient brief = open(KEYS.get("submit"))) {
+            final CommandStream<Add, Long> stream = brief.stream(COMMANDS, REPLIES, TIMEOUT);
+            outcomes = Stream.generate(() -> stream.submitAsync(new Add("brief", 1), TIMEOUT)).limit(50).toList();
+        }
+        assertEquals(50, outcomes.getLast().join().orElseThrow());
+    }
+
+    @Test
+    void aClientClosesFromACodecAndFromAnInterruptedThread() {
+        try (BalsaClient brief = open(KEYS.get("submit"))) {
+            final CommandStream<Add, Long> stream = brief.stream(COMMANDS, Codec.of(REPLIES::encode, bytes -> {
+                brief.close();
+                return REPLIES.decode(bytes);
+            }), TIMEOUT);
+            assertEquals(1, stream.submitAsync(new Add("codec", 1), TIMEOUT).join().orElseThrow());
+        }
+        final BalsaClient other = open(KEYS.get("submit"));
+        final CompletableFuture<SubmitOutcome<Long>> outcome =
+            other.stream(COMMANDS, REPLIES, TIMEOUT).submitAsync(new Add("interrupted", 1), TIMEOUT);
+        Thread.currentThread().interrupt();
+        other.close();
+        assertTrue(Thread.interrupted());
+        assertNotEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT), outcome.join());
     }
 
     private static List<Add> feedAfter(BalsaClient client, long index, int count) {

@@ -28,6 +28,16 @@ public final class ClientAgent {
     private final Timers timers;
     private final Requester requester;
     private final List<RemoteStream<?>> streams = new ArrayList<>();
+    private @Nullable Closing closing;
+
+    /**
+     * Tells how far the streams of a closing client are.
+     *
+     * @param answered completes when all their commands have outcomes
+     * @param left     completes when they have also given their sessions back
+     */
+    record Closing(String why, CompletableFuture<Boolean> answered, CompletableFuture<Boolean> left) {
+    }
 
     /** Takes a monotonic clock in nanoseconds that is never negative, and sends nothing yet. */
     public ClientAgent(List<Endpoint> addresses, String group, Wire wire, LongSupplier clock) {
@@ -53,8 +63,7 @@ public final class ClientAgent {
     public <R extends @Nullable Object> CompletableFuture<StreamAgent<R>> openStream(Codec<R> replies, long timeoutNs) {
         final CompletableFuture<Response> asked = requester.ask(PortOperation.OPEN_STREAM, new byte[0], timeoutNs);
         return ClientRunner.cancelling(asked, asked.thenApply(response -> {
-            final RemoteStream<R> stream =
-                new RemoteStream<>(requester, replies, StreamMessages.readOpened(response.orElseThrow()));
+            final RemoteStream<R> stream = new RemoteStream<>(requester, replies, response);
             streams.add(stream);
             return stream.agent();
         }));
@@ -99,10 +108,27 @@ public final class ClientAgent {
         timers.runDue();
         final long nowNs = timers.nowNs();
         for (int place = streams.size() - 1; place >= 0; place--) {
+            if (closing != null) {
+                streams.get(place).agent().close(closing.why);
+            }
             if (streams.get(place).doWork(nowNs)) {
                 streams.remove(place);
             }
         }
+        if (closing != null && streams.stream().allMatch(stream -> stream.agent().hasEnded())) {
+            closing.answered.complete(true);
+            if (streams.isEmpty()) {
+                closing.left.complete(true);
+            }
+        }
+    }
+
+    /** Closes all streams, and those that are opened later. Their commands under way go on. */
+    Closing closeStreams(String why) {
+        if (closing == null) {
+            closing = new Closing(why, new CompletableFuture<>(), new CompletableFuture<>());
+        }
+        return closing;
     }
 
     /** Returns when {@link #doWork} is due by itself; {@link Long#MAX_VALUE} for never. */

@@ -10,6 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -32,6 +34,10 @@ public final class ClientRunner implements AutoCloseable {
     /** A request has been repeated many times by then. */
     private static final Duration LATEST_ANSWER = Duration.ofSeconds(60);
     private static final long NEVER = Long.MAX_VALUE;
+    private static final String CLOSED = "the client is closed";
+    /** How long {@link #close} waits for the commands under way, and then for the sessions to be given back. */
+    private static final long COMMANDS_NS = 5_000_000_000L;
+    private static final long SESSIONS_NS = 1_000_000_000;
 
     private final RequestLink link;
     private final ClientAgent agent;
@@ -165,10 +171,28 @@ public final class ClientRunner implements AutoCloseable {
         return System.nanoTime() - startedNs;
     }
 
-    /** Ends the agent's streams and requests, and closes the link. */
+    /** Waits for the streams, unless the caller is interrupted or runs the agent, as a codec of replies does. */
+    private void awaitStreams() {
+        final CompletableFuture<ClientAgent.Closing> closing = new CompletableFuture<>();
+        execute(() -> closing.complete(agent.closeStreams(CLOSED)));
+        if (closed || futures.isGathering()) {
+            return;
+        }
+        try {
+            closing.thenCompose(ClientAgent.Closing::answered).get(COMMANDS_NS, TimeUnit.NANOSECONDS);
+            closing.thenCompose(ClientAgent.Closing::left).get(SESSIONS_NS, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // the commands without an outcome become unknown, and their sessions expire
+        }
+    }
+
+    /** Gives the streams some seconds to end, then ends them and the requests, and closes the link. */
     @Override
     public void close() {
-        execute(() -> agent.end("the client is closed"));
+        awaitStreams();
+        execute(() -> agent.end(CLOSED));
         closed = true;
         LockSupport.unpark(timer);
         link.close();

@@ -26,6 +26,11 @@ final class GatheringExecutor implements Executor {
         gatherer = Thread.currentThread();
     }
 
+    /** Returns whether the calling thread is between {@link #gather} and {@link #release}. */
+    boolean isGathering() {
+        return Thread.currentThread() == gatherer;
+    }
+
     /** Takes a task that does not throw, as those of a {@code CompletableFuture}. Any thread. */
     @Override
     public void execute(Runnable task) {

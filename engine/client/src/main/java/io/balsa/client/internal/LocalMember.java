@@ -29,6 +29,11 @@ public interface LocalMember<R extends @Nullable Object> {
     /** As {@link RaftNode#openSessionAsync}. */
     CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout);
 
+    /** As {@link RaftNode#closeSessionAsync}. By default the session stays open, as below level 8. */
+    default CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
+        return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
+    }
+
     /** As {@link RaftNode#streamWindow}. */
     int streamWindow();
 
@@ -60,6 +65,11 @@ public interface LocalMember<R extends @Nullable Object> {
             @Override
             public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
                 return node.openSessionAsync(timeout);
+            }
+
+            @Override
+            public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
+                return node.closeSessionAsync(session, timeout);
             }
 
             @Override

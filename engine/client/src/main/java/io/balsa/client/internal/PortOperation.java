@@ -11,4 +11,6 @@ public record PortOperation(int number, Right right) {
     static final PortOperation OPEN_STREAM = new PortOperation(2, Right.SUBMIT);
     static final PortOperation SUBMIT = new PortOperation(3, Right.SUBMIT);
     static final PortOperation FEED = new PortOperation(4, Right.FEED);
+    /** Its body is that of the result of {@link #OPEN_STREAM}. */
+    static final PortOperation CLOSE_STREAM = new PortOperation(5, Right.SUBMIT);
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.StreamMessages.Reply;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.StreamAgent;
@@ -26,15 +27,17 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
     private static final int MANY_COMMANDS = 256;
     /** A batch is closed at this length, so that one command of any allowed length still fits behind the others. */
     private static final int BATCH_BYTES = 128 << 10;
-    /** For the request that a closing stream sends last, which is only an offer. */
-    private static final long LAST_REQUEST_NS = 1_000_000_000;
+    /** The member that answered last gets this long to close a session, before any member is asked. */
+    private static final long FIRST_CLOSE_NS = 300_000_000;
 
     private final Requester requester;
     private final Codec<R> replies;
-    private final long session;
+    private final StreamMessages.Opened opened;
     private final StreamAgent<R> agent;
     private final Queue<Attempt<R>> unsent = new ArrayDeque<>();
     private final List<Sent<R>> underWay = new ArrayList<>(MOST_BATCHES);
+    private Endpoint lastMember;
+    private int replyBytes;
     private boolean hasWarnedOfReply;
 
     private record Attempt<R extends @Nullable Object>(CommandId id, byte[] command,
@@ -44,11 +47,13 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
     private record Sent<R extends @Nullable Object>(List<Attempt<R>> attempts, CompletableFuture<Response> response) {
     }
 
-    RemoteStream(Requester requester, Codec<R> replies, StreamMessages.Opened opened) {
+    RemoteStream(Requester requester, Codec<R> replies, Response opening) {
         this.requester = requester;
         this.replies = replies;
-        session = opened.session();
-        agent = new StreamAgent<>(this, Math.min(opened.window(), StreamAgent.WINDOW), opened.maxCommandBytes());
+        opened = StreamMessages.readOpened(opening.orElseThrow());
+        lastMember = opening.member();
+        agent = new StreamAgent<>(this, Math.min(opened.window(), StreamAgent.WINDOW), opened.maxCommandBytes(),
+            opened.session());
     }
 
     StreamAgent<R> agent() {
@@ -57,7 +62,39 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
 
     @Override
     public CompletableFuture<SubmitOutcome<Long>> openSession() {
-        return CompletableFuture.completedFuture(new SubmitOutcome.Applied<>(0, session));
+        final CompletableFuture<Response> asked = requester.ask(PortOperation.OPEN_STREAM, new byte[0], Long.MAX_VALUE);
+        if (asked.isDone()) { // the client has too many requests under way, which ends no stream
+            return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED));
+        }
+        return ClientRunner.cancelling(asked, asked.thenApply(response -> new SubmitOutcome.Applied<>(
+            response.result().index(), StreamMessages.readOpened(response.orElseThrow()).session())));
+    }
+
+    /** Asks one member first: where ports lack the operation, its word saves a round of all, and of the silent. */
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the actions pass every result on
+    public CompletableFuture<SubmitOutcome<Long>> closeSession(long session) {
+        final byte[] body =
+            StreamMessages.opened(new StreamMessages.Opened(session, opened.maxCommandBytes(), opened.window()));
+        final CompletableFuture<SubmitOutcome<Long>> outcome = new CompletableFuture<>();
+        final CompletableFuture<Response> first =
+            requester.askOnly(lastMember, PortOperation.CLOSE_STREAM, body, FIRST_CLOSE_NS);
+        first.thenAccept(response -> {
+            final CompletableFuture<Response> last = response.result().status() == Result.Status.ELSEWHERE
+                ? requester.ask(PortOperation.CLOSE_STREAM, body, Long.MAX_VALUE) : first;
+            last.thenAccept(answer -> outcome.complete(switch (answer.result().status()) {
+                case DONE -> new SubmitOutcome.Applied<>(answer.result().index(), session);
+                case ELSEWHERE -> new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.STOPPED);
+                case REFUSED, NOT_HERE, GONE -> new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED);
+            }));
+            ClientRunner.cancelling(last, outcome);
+        });
+        return ClientRunner.cancelling(first, outcome);
+    }
+
+    @Override
+    public int replyBytes() {
+        return replyBytes;
     }
 
     @Override
@@ -67,7 +104,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
         return attempt.outcome;
     }
 
-    /** Runs the agent, and sends what it has handed over. Returns whether the stream has ended. */
+    /** Runs the agent, and sends what it has handed over. Returns whether nothing is left to do for the stream. */
     boolean doWork(long nowNs) {
         while (agent.doWork(nowNs) > 0) {
             // a session that has just been taken lets commands go
@@ -76,7 +113,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
         while (!unsent.isEmpty() && underWay.size() < (unsent.size() < MANY_COMMANDS ? FEW_BATCHES : MOST_BATCHES)) {
             sendBatch();
         }
-        return agent.hasEnded();
+        return agent.hasLeft();
     }
 
     /** The agent gives up all attempts under way together, so the last of a batch stands for all. */
@@ -106,8 +143,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
         }
         if (!attempts.isEmpty()) {
             final byte[] body = StreamMessages.batch(new StreamMessages.Batch(attempts.getFirst().id, commands));
-            final CompletableFuture<Response> response =
-                requester.ask(PortOperation.SUBMIT, body, agent.hasEnded() ? LAST_REQUEST_NS : Long.MAX_VALUE);
+            final CompletableFuture<Response> response = requester.ask(PortOperation.SUBMIT, body, Long.MAX_VALUE);
             underWay.add(new Sent<>(attempts, response));
             response.thenAccept(answer -> onResponse(attempts, answer));
         }
@@ -123,13 +159,18 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
             MessageReader.require(answered.applied().size() <= attempts.size(), "number of replies");
         } catch (RaftException refusal) { // another member may have taken a copy, so the commands are not rejected
             agent.stop(String.valueOf(refusal.getMessage()));
+            attempts.getLast().outcome.cancel(false); // it may be the request that gives up the replies
             return;
         }
         final int count = answered.applied().size();
+        lastMember = response.member();
         for (int i = 0; i < count; i++) {
+            replyBytes = answered.applied().get(i).value().length;
             attempts.get(i).outcome.complete(outcome(answered.applied().get(i)));
         }
-        if (count < attempts.size()) { // the agent gives up the later attempts by itself
+        if (count < attempts.size() && count > 0 && !answered.expired()) {
+            agent.repeatFrom(attempts.get(count).id.sequence());
+        } else if (count < attempts.size()) { // the agent gives up the later attempts by itself
             attempts.get(count).outcome.complete(new SubmitOutcome.Unknown<>(
                 answered.expired() ? SubmitOutcome.Cause.SESSION_EXPIRED : SubmitOutcome.Cause.TIMEOUT));
         }

@@ -103,6 +103,14 @@ class ClientAgentTest {
         return stream;
     }
 
+    /** Returns a stream that has seen a short reply, and so has its whole window. */
+    private StreamAgent<String> usedStream() {
+        final StreamAgent<String> stream = stream();
+        await(submit(stream, "first"));
+        asked.clear();
+        return stream;
+    }
+
     private CompletableFuture<SubmitOutcome<String>> submit(StreamAgent<String> stream, String command) {
         return stream.submit(Codec.STRING.encode(command), Duration.ofNanos(LONG_NS));
     }
@@ -229,7 +237,7 @@ class ClientAgentTest {
 
     @Test
     void aFullWindowLeavesInFewRequests() {
-        final StreamAgent<String> stream = stream();
+        final StreamAgent<String> stream = usedStream();
         final List<CompletableFuture<SubmitOutcome<String>>> outcomes = new ArrayList<>();
         for (int i = 0; i < StreamAgent.WINDOW; i++) {
             outcomes.add(submit(stream, "c" + i));
@@ -237,7 +245,7 @@ class ClientAgentTest {
         }
         await(outcomes.getLast());
         assertEquals(8, asked.size()); // four single commands, three batches of 256, and the rest
-        assertEquals(LongStream.rangeClosed(1, StreamAgent.WINDOW).boxed().toList(),
+        assertEquals(LongStream.rangeClosed(1, 1 + StreamAgent.WINDOW).boxed().toList(),
             a.submitted.stream().map(CommandId::sequence).toList());
         IntStream.range(0, outcomes.size()).forEach(i -> assertEquals("c" + i, outcomes.get(i).join().orElseThrow()));
     }
@@ -285,7 +293,7 @@ class ClientAgentTest {
 
     @Test
     void manyCommandsLeaveWithoutWaitingForTheAnswersToAFew() {
-        final StreamAgent<String> stream = stream();
+        final StreamAgent<String> stream = usedStream();
         for (int i = 0; i < 4 + 255; i++) {
             submit(stream, "one");
             agent.doWork();
@@ -327,6 +335,68 @@ class ClientAgentTest {
         assertEquals(3 << 20, outcomes.get(0).join().orElseThrow().length());
         assertEquals(2 << 20, outcomes.get(1).join().orElseThrow().length());
         assertEquals(new SubmitOutcome.Unknown<>(Cause.REPLY_GONE), outcomes.get(2).join());
+    }
+
+    @Test
+    void largeRepliesNarrowTheWindowAndNoCommandIsSentTwice() {
+        final StreamAgent<String> stream = stream();
+        final String reply = "x".repeat(400_000);
+        a.outcomes = (id, command) -> new SubmitOutcome.Applied<>(id.sequence(), reply);
+        await(IntStream.range(0, 60).mapToObj(i -> submit(stream, "c")).toList().getLast()).join().orElseThrow();
+        assertEquals(60, a.submitted.size());
+        assertEquals(9, a.submitted.stream().mapToLong(id -> id.sequence() - id.firstUnanswered()).max().orElseThrow());
+    }
+
+    @Test
+    void theRestOfAPartlyAnsweredBatchLeavesAtOnceAndTogether() {
+        final StreamAgent<String> stream = usedStream();
+        final long startNs = schedule.now();
+        a.outcomes = (id, command) -> a.submitted.size() == 10 ? new SubmitOutcome.Rejected<>(Reason.OVERLOADED)
+            : b.outcomes.apply(id, command);
+        await(IntStream.range(0, 100).mapToObj(i -> submit(stream, "c")).toList().getLast()).join().orElseThrow();
+        assertEquals(List.of("a", "a"), asked);
+        assertEquals(2 * HOP_NS, schedule.now() - startNs);
+    }
+
+    @Test
+    void aClosingClientFinishesItsCommandsAndClosesTheSessionsAlsoOfAnUnusedStream() {
+        final StreamAgent<String> unused = stream();
+        final StreamAgent<String> stream = stream();
+        final CompletableFuture<SubmitOutcome<String>> last = submit(stream, "last");
+        await(agent.closeStreams("the client is closed").left());
+        assertEquals("last", last.join().orElseThrow());
+        assertEquals(List.of(77L, 77L), a.closed);
+        assertEquals(Optional.of("the client is closed"), unused.failure());
+    }
+
+    @Test
+    void aSessionIsClosedElsewhereWhenItsMemberIsSilent() {
+        usedStream();
+        ports.remove("a");
+        await(agent.closeStreams("closed").left());
+        assertEquals(List.of(77L), b.closed);
+    }
+
+    @Test
+    void belowLevelEightAClosedStreamGivesUpItsReplies() {
+        a.leadership = new Leadership(0, 1, 0, "", Levels.CLOSED_SESSIONS - 1);
+        final StreamAgent<String> stream = stream();
+        submit(stream, "one");
+        submit(stream, "two");
+        await(agent.closeStreams("closed").left());
+        assertEquals(new CommandId(77, 2, 2), a.submitted.getLast());
+        assertEquals(List.of("a", "a", "a"), asked);
+    }
+
+    @Test
+    void anIdleStreamGivesItsSessionBackAndGoesOn() {
+        final StreamAgent<String> stream = usedStream();
+        final CompletableFuture<Boolean> later = new CompletableFuture<>();
+        schedule.after(LONG_NS, () -> later.complete(true));
+        await(later);
+        assertEquals(List.of(77L), a.closed);
+        assertEquals("second", await(submit(stream, "second")).join().orElseThrow());
+        assertEquals(List.of("a", "a", "a"), asked); // to close, to open, and the command
     }
 
     @Test

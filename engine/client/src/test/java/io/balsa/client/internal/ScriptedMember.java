@@ -31,12 +31,15 @@ final class ScriptedMember implements LocalMember<String> {
 
     final List<CommandId> submitted = new ArrayList<>();
     final List<byte[]> commands = new ArrayList<>();
+    final List<Long> closed = new ArrayList<>();
     final List<Reading> readings = new ArrayList<>();
     final List<Integer> feedBytes = new ArrayList<>();
     Leadership leadership = new Leadership(0, 1, 0, "", Levels.newest());
     long index = 10;
     boolean readsHang;
     boolean commandsHang;
+    CompletableFuture<SubmitOutcome<Long>> opening = completedFuture(new SubmitOutcome.Applied<>(index, 77L));
+    final List<CompletableFuture<SubmitOutcome<String>>> futures = new ArrayList<>();
     BiFunction<CommandId, byte[], SubmitOutcome<String>> outcomes =
         (id, command) -> new SubmitOutcome.Applied<>(100 + id.sequence(), Codec.STRING.decode(command));
     Function<Feed.Position, CompletableFuture<Feed<byte[]>>> feeds =
@@ -96,7 +99,16 @@ final class ScriptedMember implements LocalMember<String> {
 
     @Override
     public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
-        return completedFuture(new SubmitOutcome.Applied<>(index, 77L));
+        return opening.copy();
+    }
+
+    @Override
+    public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
+        if (leadership.level() < Levels.CLOSED_SESSIONS) {
+            return LocalMember.super.closeSession(session, timeout);
+        }
+        closed.add(session);
+        return completedFuture(new SubmitOutcome.Applied<>(index, session));
     }
 
     @Override
@@ -118,6 +130,7 @@ final class ScriptedMember implements LocalMember<String> {
                 break;
             }
         }
+        futures.addAll(made);
         return made;
     }
 

@@ -172,6 +172,11 @@ final class SimPorts<R> {
         }
 
         @Override
+        public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
+            return agent.closeSession(session, timeout);
+        }
+
+        @Override
         public int streamWindow() {
             return agent.streamWindow();
         }

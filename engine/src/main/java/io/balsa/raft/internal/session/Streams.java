@@ -2,8 +2,10 @@ package io.balsa.raft.internal.session;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -26,17 +28,23 @@ public final class Streams {
         "the stream's member was removed from its group: read the state, and open a stream at another member";
     /** A group at level 1 may be new and about to rise, which no read can tell. It gets so many election timeouts. */
     private static final int TIMEOUTS_TO_RISE = 10;
+    /** An orderly stop waits so many election timeouts for ended streams to give their sessions back. */
+    private static final int TIMEOUTS_TO_LEAVE = 4;
 
     private final Submissions submissions;
     private final Supplier<Leadership> leadership;
     private final Supplier<CompletableFuture<LookOutcome<Boolean>>> read;
     private final BooleanSupplier isCaughtUp;
     private final long riseNs;
+    private final long leaveNs;
     private final int maxCommandBytes;
     private final Mailbox<StreamAgent<?>> opened = new Mailbox<>(stream -> stream.stop(STOPPED));
     private final List<StreamAgent<?>> running = new ArrayList<>();
     private volatile boolean refusing;
     private long cycleNs;
+    /** When a stream last had yet to end, at the start of a cycle. */
+    private long activeNs;
+    private int active;
 
     /**
      * @param read       completes on the loop, as seen once this member has applied all that was committed before
@@ -47,6 +55,7 @@ public final class Streams {
         this.read = read;
         this.isCaughtUp = isCaughtUp;
         riseNs = TIMEOUTS_TO_RISE * config.electionTimeout().toNanos();
+        leaveNs = TIMEOUTS_TO_LEAVE * config.electionTimeout().toNanos();
         this.submissions = submissions;
         this.leadership = leadership;
         maxCommandBytes = config.maxCommandBytes() - SessionEntry.COMMAND_HEADER;
@@ -69,16 +78,22 @@ public final class Streams {
         cycleNs = nowNs;
         opened.drainTo(running);
         int work = 0;
+        active = 0;
         for (int place = running.size() - 1; place >= 0; place--) {
             final StreamAgent<?> stream = running.get(place);
+            if (!stream.hasEnded()) {
+                activeNs = nowNs;
+            }
             if (submissions.isOut()) {
                 stream.stop(REMOVED);
             } else if (refusing) {
                 stream.close(STOPPED);
             }
             work += stream.doWork(nowNs);
-            if (stream.hasEnded()) {
+            if (stream.hasLeft()) {
                 running.remove(place);
+            } else if (!stream.hasEnded()) {
+                active++;
             }
         }
         return work;
@@ -97,8 +112,10 @@ public final class Streams {
         refusing = true;
     }
 
+    /** Returns whether all streams have ended, and have had their time to give their sessions back. */
     public boolean haveEnded() {
-        return running.isEmpty() && opened.isEmpty();
+        return opened.isEmpty() && active == 0
+            && (running.isEmpty() || cycleNs - activeNs >= leaveNs || !leadership.get().hasLeader());
     }
 
     /** Ends all streams, and answers their callers; before {@link Submissions#stop}. */
@@ -108,6 +125,9 @@ public final class Streams {
     }
 
     private final class OwnRoute<R> implements StreamAgent.Route<R> {
+        /** The attempts in the order in which they are answered. */
+        private final Queue<Submission<R>> attempts = new ArrayDeque<>();
+        private int replyBytes;
         private boolean hasRead;
         /** When a group that has had a leader at level 1 all the time counts as staying there. */
         private long risenNs = Long.MAX_VALUE;
@@ -143,7 +163,27 @@ public final class Streams {
 
         @Override
         public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
-            return submissions.attempt(Submission.inOrder(id, command, FOREVER));
+            final Submission<R> attempt = Submission.inOrder(id, command, FOREVER);
+            dropEnded();
+            attempts.add(attempt);
+            return submissions.attempt(attempt);
+        }
+
+        @Override
+        public int replyBytes() {
+            dropEnded();
+            return replyBytes;
+        }
+
+        private void dropEnded() {
+            while (!attempts.isEmpty() && attempts.element().outcome.isDone()) {
+                replyBytes = attempts.remove().replyBytes;
+            }
+        }
+
+        @Override
+        public CompletableFuture<SubmitOutcome<Long>> closeSession(long session) {
+            return submissions.attempt(Submission.ofClose(session, FOREVER));
         }
     }
 }

@@ -1,0 +1,185 @@
+package io.balsa.raft;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import io.balsa.raft.SubmitOutcome.Cause;
+import io.balsa.raft.SubmitOutcome.Reason;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the session of a stream, and gives it back when the stream is idle or has ended. Belongs to the stream's owner.
+ *
+ * <p>A stream changes its session only while every command that it has ever sent is known to be applied. Each command
+ * is therefore sent in one session only, and whatever copies of it exist have no further effect. {@code
+ * SESSION_EXPIRED} in answer to a command proves nothing, since an earlier copy may have been applied unseen.
+ *
+ * <p>So an idle stream closes its session, and opens another for the next command. Where the group cannot close
+ * sessions, the stream first repeats its last applied command, which has no effect and shows whether the session lives.
+ * Sequences go on in the new session.
+ */
+@NullMarked
+final class StreamSession {
+    static final long NONE = 0;
+
+    private static final long IDLE_NS = 1_000_000_000;
+    /** A session that cannot be given back in this time is left to expire. */
+    private static final long GIVE_BACK_NS = 10_000_000_000L;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final StreamAgent.Route<?> route;
+    private long id;
+    /** Whether the session was kept over an idle time, and may have expired. */
+    private boolean isDoubtful;
+    /** The one request that is under way for the session itself. */
+    private @Nullable CompletableFuture<? extends SubmitOutcome<?>> request;
+    private byte @Nullable [] lastApplied;
+    private long lastSequence;
+    /** The first unanswered sequence of the last attempt: the group keeps the replies from there on. */
+    private long keptFrom;
+    private boolean isClosing;
+    private boolean hasEnded;
+    private long idleDueNs = NEVER;
+    private long giveUpNs = NEVER;
+
+    StreamSession(StreamAgent.Route<?> route, long id) {
+        this.route = route;
+        this.id = id;
+    }
+
+    /** Returns whether commands can be sent. */
+    boolean isReady() {
+        return id != NONE && !isDoubtful && request == null;
+    }
+
+    boolean isBusy() {
+        return request != null;
+    }
+
+    /** Names an attempt. */
+    CommandId name(long sequence, long firstUnanswered) {
+        keptFrom = firstUnanswered;
+        return new CommandId(id, sequence, firstUnanswered);
+    }
+
+    /** Notes that this command and all before it are applied. */
+    void onApplied(long sequence, byte[] command) {
+        lastSequence = sequence;
+        lastApplied = command;
+        idleDueNs = NEVER;
+    }
+
+    /** Begins to open or to confirm a session. The caller passes the outcome to {@link #onPrepared}. */
+    CompletableFuture<? extends SubmitOutcome<?>> prepare() {
+        request = lastApplied == null ? route.openSession() : repeat(lastApplied);
+        return request;
+    }
+
+    private CompletableFuture<? extends SubmitOutcome<?>> repeat(byte[] command) {
+        return route.submit(name(lastSequence, lastSequence), command);
+    }
+
+    /** Returns false where the request has failed, and is to be repeated after a pause. */
+    boolean onPrepared(SubmitOutcome<?> outcome) {
+        request = null;
+        if (id == NONE) {
+            if (outcome instanceof SubmitOutcome.Applied<?> opened) {
+                id = (Long) Objects.requireNonNull(opened.reply());
+            }
+            return id != NONE;
+        }
+        if (outcome instanceof SubmitOutcome.Applied || outcome.equals(new SubmitOutcome.Unknown<>(Cause.REPLY_GONE))) {
+            isDoubtful = false;
+        } else if (outcome.equals(new SubmitOutcome.Unknown<>(Cause.SESSION_EXPIRED))
+            || outcome.equals(new SubmitOutcome.Rejected<>(Reason.TOO_LARGE))) {
+            forget();
+        }
+        return !isDoubtful;
+    }
+
+    /** Drops a session that the group has lost, or is about to lose. */
+    void forget() {
+        id = NONE;
+        isDoubtful = false;
+        lastApplied = null;
+    }
+
+    /**
+     * Closes an idle session, and gives up a request that takes too long. Returns how much was done.
+     *
+     * @param isAnswered whether all commands that the stream has numbered are applied
+     */
+    int doWork(long nowNs, boolean isAnswered) {
+        if (request != null && nowNs >= giveUpNs) {
+            request.cancel(false);
+            return 1;
+        }
+        if (!isAnswered || hasEnded || !isReady()) {
+            idleDueNs = NEVER;
+        } else if (idleDueNs == NEVER) {
+            idleDueNs = nowNs + IDLE_NS;
+        } else if (nowNs >= idleDueNs) {
+            idleDueNs = NEVER;
+            giveUpNs = nowNs + GIVE_BACK_NS;
+            close();
+            return 1;
+        }
+        return 0;
+    }
+
+    long dueNs() {
+        return request == null ? idleDueNs : giveUpNs;
+    }
+
+    /** Gives the session back for good, also one that is still being opened. */
+    void end(long nowNs) {
+        hasEnded = true;
+        idleDueNs = NEVER;
+        giveUpNs = nowNs + GIVE_BACK_NS;
+        if (request == null) {
+            close();
+        } else if (!isClosing) {
+            await(request, outcome -> {
+                if (id == NONE && outcome instanceof SubmitOutcome.Applied<?> opened
+                    && opened.reply() instanceof Long late) {
+                    id = late;
+                }
+                close();
+            });
+        }
+    }
+
+    private void close() {
+        if (id == NONE) {
+            return;
+        }
+        isClosing = true;
+        await(route.closeSession(id), outcome -> {
+            isClosing = false;
+            final byte[] last = lastApplied;
+            final boolean isKept = last != null && outcome.equals(new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
+            if (!hasEnded) {
+                giveUpNs = NEVER;
+            } else if (last != null && isKept && keptFrom < lastSequence) { // the group drops the replies before it
+                await(repeat(last), released -> {});
+            }
+            if (isKept && !hasEnded) {
+                isDoubtful = true;
+            } else {
+                forget();
+            }
+        });
+    }
+
+    /** Makes this the request under way. One that fails or is given up counts as unknown. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action takes both kinds of result
+    private void await(CompletableFuture<? extends SubmitOutcome<?>> next, Consumer<SubmitOutcome<?>> action) {
+        request = next;
+        next.whenComplete((outcome, thrown) -> {
+            request = null;
+            action.accept(thrown == null ? outcome : new SubmitOutcome.Unknown<>(Cause.STOPPED));
+        });
+    }
+}

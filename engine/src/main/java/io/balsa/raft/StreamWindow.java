@@ -1,0 +1,215 @@
+package io.balsa.raft;
+
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides how many commands a stream takes, and how many of them it sends.
+ *
+ * <ul>
+ * <li>It takes commands while it has places. A caller that may wait gets only as many places as the stream has lately
+ * completed within its horizon, so the backlog of all streams is what the group does in that time. The horizon is 200
+ * ms, and longer on a long round trip.
+ * <li>It sends as many as have replies of 4 MiB together, judged by the latest ones; four before the first reply of a
+ * session. After a failed attempt it sends one, and one more for each answer.
+ * </ul>
+ *
+ * <p>Belongs to the stream's owner, except where it says otherwise.
+ */
+@NullMarked
+final class StreamWindow {
+    /** A command takes one place, and one more for each so many bytes. */
+    private static final int PLACE_BYTES = 16 << 10;
+    private static final int REPLY_BYTES = 4 << 20;
+    private static final int SENT_BEFORE_A_REPLY = 4;
+    /** The latest reply counts for one part in so many of the expected length. */
+    private static final int REPLIES_WEIGHED = 8;
+    private static final int UNKNOWN = -1;
+    /** The least room of a stream that has had no late answer for {@link #CALM_NS}. */
+    private static final int CALM_PLACES = 8;
+    private static final long CALM_NS = 5_000_000_000L;
+    private static final long LEAST_HORIZON_NS = 200_000_000;
+    private static final long MOST_HORIZON_NS = 750_000_000;
+    /** A delay that lasts so many times its length, while the room shrinks, is a longer round trip. */
+    private static final int STEADY_TRIPS = 4;
+
+    private final int size;
+    private final Places places = new Places();
+    /** The places for callers that may wait. */
+    private volatile int room;
+    /** The time that a command needs while the group is the bottleneck; otherwise 0. */
+    private volatile long reserveNs;
+
+    private int mostSent;
+    private long replyBytes = UNKNOWN;
+    /** The places that the next {@link #adjust} gives to the callers who wait for room. */
+    private int freed;
+    /** Of the commands that were answered since the last {@link #adjust}. */
+    private int answeredPlaces;
+    private long firstTakenNs;
+    private long lastTakenNs;
+    private long timeoutNs;
+    /** The places that were answered, each fading over the horizon. */
+    private double completed;
+    private long adjustedNs;
+    private long calmFromNs;
+    private long roundTripNs = Long.MAX_VALUE;
+    /** The late answers since {@link #steadyFromNs} have had about this delay; 0 after an answer in time. */
+    private long steadyDelayNs;
+    private long steadyFromNs;
+    private int steadyRoom;
+
+    /** Counts the places that are taken. Only callers that may wait use the queue. */
+    @SuppressWarnings("serial") // never serialized
+    private final class Places extends AbstractQueuedSynchronizer {
+        boolean take(int needed, int most) {
+            for (int taken = getState(); taken == 0 || taken + needed <= most; taken = getState()) {
+                if (compareAndSetState(taken, taken + needed)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        protected int tryAcquireShared(int needed) {
+            return take(needed, room) ? 1 : -1;
+        }
+
+        @Override
+        protected boolean tryReleaseShared(int given) {
+            int taken = getState();
+            while (!compareAndSetState(taken, taken - given)) {
+                taken = getState();
+            }
+            return true;
+        }
+    }
+
+    StreamWindow(int size) {
+        this.size = size;
+        mostSent = size;
+        room = Math.min(size, CALM_PLACES);
+    }
+
+    /** Returns the places of a command of this length. Any thread. */
+    int placesFor(int commandBytes) {
+        return Math.min(size, 1 + commandBytes / PLACE_BYTES);
+    }
+
+    /** Takes places if they are free now. A caller that cannot wait may use the whole window. Any thread. */
+    boolean take(int needed, boolean mayWait) {
+        return places.take(needed, mayWait ? room : size);
+    }
+
+    /** Waits for places, while enough of the caller's time is left to complete the command. Any thread. */
+    boolean await(int needed, long leftNs) throws InterruptedException {
+        return places.tryAcquireSharedNanos(needed, patienceNs(leftNs));
+    }
+
+    /** Returns how much of its time a caller waits for places. Any thread. */
+    long patienceNs(long leftNs) {
+        return leftNs - Math.min(leftNs - leftNs / 4, reserveNs);
+    }
+
+    /** Gives back the places of a command that has left the stream without an answer. Any thread. */
+    void release(int given) {
+        places.releaseShared(given);
+    }
+
+    /** Returns how many commands may be sent, from the first unanswered one on. */
+    int mostSent() {
+        return replyBytes == UNKNOWN ? Math.min(mostSent, SENT_BEFORE_A_REPLY)
+            : Math.clamp(REPLY_BYTES / (replyBytes + 1), 1, mostSent);
+    }
+
+    /** Notes a reply of this length. A lost one never widens the window. */
+    void onReply(int bytes, boolean isLost) {
+        mostSent = Math.min(size, mostSent + 1);
+        if (replyBytes == UNKNOWN) {
+            replyBytes = bytes;
+        } else if (!isLost || bytes > replyBytes) {
+            replyBytes += (bytes - replyBytes) / REPLIES_WEIGHED;
+        }
+    }
+
+    void onFailure() {
+        mostSent = 1;
+    }
+
+    /** Forgets the replies: a port knows nothing of a new session, and takes few of its commands at first. */
+    void onNewSession() {
+        replyBytes = UNKNOWN;
+    }
+
+    /** Frees the places of the first unanswered command, which the stream took at {@code takenNs}. */
+    void onAnswered(int itsPlaces, long takenNs, long itsTimeoutNs) {
+        if (answeredPlaces == 0) {
+            firstTakenNs = takenNs;
+        }
+        lastTakenNs = takenNs;
+        timeoutNs = itsTimeoutNs;
+        answeredPlaces += itsPlaces;
+        freed += itsPlaces;
+        if (!places.hasQueuedThreads()) { // a caller that waits is woken once for a batch of answers
+            releaseFreed();
+        }
+    }
+
+    /** Sets the room by the answers since the last call, and wakes the callers. Returns the places that it freed. */
+    int adjust(long nowNs) {
+        final int answered = answeredPlaces;
+        final int released = freed;
+        if (answered > 0) {
+            answeredPlaces = 0;
+            measure(answered, nowNs);
+            releaseFreed();
+        }
+        return released;
+    }
+
+    private void measure(int answered, long nowNs) {
+        final long quickestNs = nowNs - lastTakenNs;
+        final long delayNs = quickestNs + (lastTakenNs - firstTakenNs) / 2;
+        roundTripNs = Math.min(roundTripNs, quickestNs);
+        // The backlog of other streams looks like a long round trip, so the callers' timeout bounds the horizon.
+        final long horizonNs = Math.max(LEAST_HORIZON_NS,
+            Math.min(roundTripNs + roundTripNs / 2, Math.min(MOST_HORIZON_NS, timeoutNs / 3)));
+        final boolean isLate = delayNs > horizonNs;
+        completed = completed * Math.exp((double) (adjustedNs - nowNs) / horizonNs)
+            + (isLate ? (double) answered * horizonNs / delayNs : answered);
+        adjustedNs = nowNs;
+        if (isLate) {
+            calmFromNs = nowNs + CALM_NS;
+            noteLate(quickestNs, nowNs);
+        } else {
+            steadyDelayNs = 0;
+        }
+        final boolean isCalm = nowNs >= calmFromNs;
+        final int next = Math.min(size, Math.max(isCalm ? CALM_PLACES : 1, (int) (completed + (isLate ? 0 : 0.5))));
+        if (next != room) {
+            room = next;
+        }
+        if (!isCalm || reserveNs != 0) {
+            reserveNs = isCalm ? 0 : 3 * horizonNs;
+        }
+    }
+
+    /** A backlog shrinks with the room, and a round trip stays as it is. */
+    private void noteLate(long delayNs, long nowNs) {
+        if (Math.abs(delayNs - steadyDelayNs) > steadyDelayNs / 8) {
+            steadyDelayNs = delayNs;
+            steadyFromNs = nowNs;
+            steadyRoom = room;
+        } else if (nowNs - steadyFromNs >= STEADY_TRIPS * steadyDelayNs && room <= Math.max(1, steadyRoom * 3 / 4)) {
+            roundTripNs = delayNs;
+        }
+    }
+
+    /** Also wakes the callers for whom the room has grown. */
+    void releaseFreed() {
+        places.releaseShared(freed);
+        freed = 0;
+    }
+}
