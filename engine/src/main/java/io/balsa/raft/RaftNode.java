@@ -389,7 +389,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return lookAsync(function, Reading.LEADER);
     }
 
-    /** As {@link #look(Supplier, Reading, Duration)}, without waiting. */
+    /** As {@link #look(Supplier, Reading, Duration)}, without waiting. Cancelling drops a waiting function. */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function,
                                                                                     Reading reading) {
         return runner.cancellable(agent.look(function, reading));
@@ -576,6 +576,14 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public RaftStatus status() {
         return runner.status();
+    }
+
+    /**
+     * Returns how long ago this member last led or heard its leader, without waiting for the loop. It exceeds a
+     * heartbeat interval while a follower is cut off, and while the loop of any member stands still.
+     */
+    public Duration leaderSilence() {
+        return Duration.ofNanos(runner.leaderSilenceNs());
     }
 
     /** Returns what the node has counted and timed since its start. Waits for the loop as {@link #status} does. */

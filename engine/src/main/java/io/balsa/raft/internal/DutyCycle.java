@@ -124,6 +124,7 @@ public final class DutyCycle {
         parts.drain.look();
         parts.reads.look();
         core.onTime(nowNs);
+        parts.inbox.meters().publishContact(nowNs);
         parts.reads.tell();
         if (askedForRoomNs == nowNs) { // once in a heartbeat interval
             parts.attendance.look(core.role() == Role.LEADER, parts.newestMembers(), nowNs);

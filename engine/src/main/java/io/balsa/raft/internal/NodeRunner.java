@@ -409,6 +409,11 @@ public final class NodeRunner<R extends @Nullable Object> {
         return promised;
     }
 
+    /** Returns how long ago the loop last led or heard a leader. */
+    public long leaderSilenceNs() {
+        return Math.max(0, nowNs() - parts().inbox.meters().contactNs());
+    }
+
     /** Wakes the loop for a request and waits for its outcome. A timeout or an interrupt cancels the request. */
     public <T extends @Nullable Object> T await(CompletableFuture<T> outcome, Duration timeout, Supplier<T> otherwise) {
         wake();

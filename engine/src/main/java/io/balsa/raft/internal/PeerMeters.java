@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
@@ -14,6 +15,7 @@ import io.balsa.raft.spi.DurationRecorder;
 final class PeerMeters implements Rows.Table {
     private final RaftCore core;
     private final Row[] followers = new Row[Rows.MAX];
+    private final AtomicLong contactNs = new AtomicLong();
     private long leaderTerm = -1;
     private long leaderCommit;
     private long leaderHeardNs;
@@ -62,6 +64,15 @@ final class PeerMeters implements Rows.Table {
 
     long leaderContactNs(long nowNs) {
         return core.role() == Role.LEADER ? 0 : nowNs - leaderHeardNs;
+    }
+
+    void publishContact(long nowNs) {
+        contactNs.setRelease(nowNs - leaderContactNs(nowNs));
+    }
+
+    /** Returns when the loop last led or heard a leader. Any thread. */
+    long contactNs() {
+        return contactNs.getAcquire();
     }
 
     OptionalLong leaderCommitIndex() {
