@@ -13,4 +13,8 @@ public interface ClientHandler {
      * @param reply answers under the same key; the answer is dropped if the key was removed meanwhile
      */
     void onRequest(ClientGrant grant, byte[] request, RequestHandler.Reply reply);
+
+    /** Lets the handler end what has waited too long. Called on the link's thread, every 5 to 50 ms. */
+    default void onTime() {
+    }
 }

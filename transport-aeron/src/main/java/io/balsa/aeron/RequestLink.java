@@ -319,6 +319,7 @@ public final class RequestLink implements AutoCloseable {
                 expireQuestions(nowNs);
                 followKeys();
                 releaseGone();
+                role.handler().onTime();
                 aeron.tellNews(nowNs);
             }
             if (nowNs - restNs >= 0) {
