@@ -25,6 +25,10 @@
     <field name="seenIndex" id="2" type="int64" description="The highest index in an answer to this client"/>
     <field name="operation" id="3" type="uint16"/>
     <field name="pinned" id="4" type="uint8"/>
+    <!-- The ticket. Older clients end the fixed fields before it, and older ports pass over it. -->
+    <field name="client" id="7" type="int64" description="Drawn by the client, and never 0"/>
+    <field name="number" id="8" type="int64" description="The same in all copies of a request"/>
+    <field name="leftNs" id="9" type="int64" description="How long the caller still waits"/>
     <data name="group" id="5" type="varDataEncoding"/>
     <data name="body" id="6" type="varDataEncoding"/>
   </sbe:message>
@@ -86,6 +90,11 @@
       <field name="time" id="6" type="uint8" description="Whether the content is millis, elapsedMs and latestMs"/>
       <data name="content" id="7" type="varDataEncoding"/>
     </group>
+  </sbe:message>
+  <sbe:message name="RollCall" id="17" description="The requests that a client waits for, or that a port works on">
+    <field name="vouchNs" id="1" type="int64" description="In an answer: how long the client may rely on the member"/>
+    <data name="numbers" id="2" type="varDataEncoding"
+          description="Ascending, each as its distance from the one before, in unsigned LEB128"/>
   </sbe:message>
 
   <!-- Administration. A text that may be absent is empty then. -->

@@ -175,8 +175,7 @@ public final class ClientPort implements AutoCloseable {
             }
             final Dispatcher dispatcher = new Dispatcher(groups);
             return new ClientPort(RequestLink.openForClients(address.host(), address.port(),
-                bufferDirectory, maxBufferBytes, keys,
-                (grant, request, reply) -> dispatcher.onRequest(grant, request, reply::send)), admins);
+                bufferDirectory, maxBufferBytes, keys, dispatcher), admins);
         }
 
         private ServedGroup group(RaftNode<?> node, Offers offers) {
@@ -184,7 +183,7 @@ public final class ClientPort implements AutoCloseable {
             // Members that advertise something else, such as a web address, would send clients astray.
             final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
             final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
-                node::leadership, advertisesPort);
+                node::leadership, advertisesPort, System::nanoTime, () -> node.leaderSilence().toNanos());
             final QueryDesk queries = new QueryDesk(group, LocalMember.of(node));
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);

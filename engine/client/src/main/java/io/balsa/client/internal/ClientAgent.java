@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.raft.Feed;
@@ -40,9 +41,9 @@ public final class ClientAgent {
     }
 
     /** Takes a monotonic clock in nanoseconds that is never negative, and sends nothing yet. */
-    public ClientAgent(List<Endpoint> addresses, String group, Wire wire, LongSupplier clock) {
+    public ClientAgent(List<Endpoint> addresses, String group, Wire wire, LongSupplier clock, RandomGenerator random) {
         timers = new Timers(clock);
-        requester = new Requester(addresses, group, wire, timers);
+        requester = new Requester(addresses, group, wire, timers, random);
     }
 
     /** Returns what sends the requests, for further operations. */

@@ -1,8 +1,10 @@
 package io.balsa.client.internal;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -53,7 +55,8 @@ public final class ClientRunner implements AutoCloseable {
     /** Starts a client, which owns the link from here on. */
     public ClientRunner(RequestLink link, List<Endpoint> addresses, String group) {
         this.link = link;
-        agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs);
+        agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs,
+            new SplittableRandom(new SecureRandom().nextLong()));
         futures = new GatheringExecutor(new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()),
             pool -> {
                 final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);

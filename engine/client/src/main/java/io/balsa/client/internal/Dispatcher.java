@@ -1,21 +1,26 @@
 package io.balsa.client.internal;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.ClientHandler;
+import io.balsa.aeron.RequestHandler;
 import io.balsa.raft.spi.RaftException;
 
 /**
  * Checks each request of a port, and passes it to the handler of its group and operation. Any bytes get an answer,
- * and none make it throw. It has no thread, and bounds the memory of the requests under way.
+ * and none make it throw. It has no thread, and bounds the memory of the requests under way. A copy of a request that
+ * is under way begins nothing, and gets the answer in place of the original.
  */
-public final class Dispatcher {
+public final class Dispatcher implements ClientHandler {
     private static final String NAME_THE_GROUP =
         "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster";
     /** The requests under way have so many bytes at most, each counted with {@link #BYTES_BESIDE}. */
@@ -23,9 +28,11 @@ public final class Dispatcher {
     /** Administration and backups have so many each, so that other requests cannot lock them out. */
     private static final long OWN_BYTES = 1 << 20;
     private static final int BYTES_BESIDE = 512;
+    /** No refusal, since a client that was only silent goes on. */
+    private static final Result CALLER_LEFT = Result.elsewhere("the caller's time ran out, or its client was silent");
 
     private final Map<String, ServedGroup> groups;
-    private final ServedGroup anyGroup;
+    private final List<ServedGroup> inOrder;
     private final Quota bytesOfUse = new Quota(MOST_BYTES);
     private final Quota bytesOfAdmin = new Quota(OWN_BYTES);
     private final Quota bytesOfBackups = new Quota(OWN_BYTES);
@@ -33,44 +40,83 @@ public final class Dispatcher {
     /** Serves at least one group; their names differ. */
     public Dispatcher(Collection<ServedGroup> served) {
         groups = served.stream().collect(Collectors.toUnmodifiableMap(ServedGroup::name, Function.identity()));
-        anyGroup = served.iterator().next();
+        inOrder = List.copyOf(served);
     }
 
     /**
      * Answers one request.
      *
-     * @param reply called once, now or on the thread that completes the operation
+     * @param reply called once at most, now or on the thread that completes the operation
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the action answers both kinds of result
-    public void onRequest(ClientGrant grant, byte[] bytes, Consumer<byte[]> reply) {
+    @Override
+    public void onRequest(ClientGrant grant, byte[] bytes, RequestHandler.Reply reply) {
         final PortRequest request;
         try {
             request = PortRequest.decode(bytes);
         } catch (MalformedException e) {
-            reply.accept(PortAnswer.anonymous(refusal(e)).encode());
+            reply.send(PortAnswer.anonymous(refusal(e)).encode());
             return;
         }
         final ServedGroup group = groups.get(request.group());
+        if (group != null && request.operation() == RollCall.OPERATION && request.isWatched()
+            && request.group().startsWith(grant.groupPrefix())) {
+            reply.send(group.answer(rollCall(group, grant, request)).encode());
+            return;
+        }
         // All groups have the same operations. The right comes first, so that a key learns no names beyond its prefix.
-        final ServedGroup.Offer offer = (group == null ? anyGroup : group).offer(request.operation());
+        final ServedGroup.Offer offer = (group == null ? inOrder.getFirst() : group).offer(request.operation());
         if (offer == null) {
-            reply.accept(PortAnswer.anonymous(Result.notHere("the port does not offer operation " + request.operation()
+            reply.send(PortAnswer.anonymous(Result.notHere("the port does not offer operation " + request.operation()
                 + " for group " + request.group() + "; run the client's version on the members")).encode());
         } else if (!grant.allows(offer.operation().right(), request.group())) {
-            reply.accept(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
+            reply.send(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
                 + offer.operation().right() + " on group " + request.group()
                 + (request.group().startsWith(grant.groupPrefix()) ? "; add it in the members' file of client keys"
                     : ": it is for groups that begin with " + grant.groupPrefix() + NAME_THE_GROUP)))
                 .encode());
         } else if (group == null) {
-            reply.accept(PortAnswer.anonymous(Result.notHere("the port serves no group " + request.group()
+            reply.send(PortAnswer.anonymous(Result.notHere("the port serves no group " + request.group()
                 + NAME_THE_GROUP)).encode());
-        } else if (quotaOf(offer).left() <= 0) {
-            reply.accept(group.answer(Result.elsewhere("too many requests are under way at its port")).encode());
         } else {
-            quotaOf(offer).hold(BYTES_BESIDE + bytes.length, () -> begin(group, offer.handler(), request))
-                .whenComplete((result, thrown) -> reply
-                    .accept(group.answer(thrown == null ? fitting(result) : refusal(thrown)).encode()));
+            serve(group, offer, grant, request, bytes.length, (result, thrown) -> reply.send(
+                group.answer(thrown == null ? fitting(Objects.requireNonNull(result)) : refusal(thrown)).encode()));
+        }
+    }
+
+    /** Cancels the work for callers whose time is over or who are silent. */
+    @Override
+    public void onTime() {
+        for (int place = 0; place < inOrder.size(); place++) {
+            inOrder.get(place).watched().sweep();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the ending answers both kinds of result
+    private void serve(ServedGroup group, ServedGroup.Offer offer, ClientGrant grant, PortRequest request, int length,
+                       WatchedRequests.Ending ending) {
+        if (request.isWatched() && group.watched().join(grant, request, ending)) {
+            return;
+        }
+        if (request.ticket().leftNs() <= 0) {
+            ending.accept(CALLER_LEFT, null);
+        } else if (quotaOf(offer).left() <= 0) {
+            ending.accept(Result.overloaded("too many requests are under way at its port"), null);
+        } else {
+            final CompletableFuture<Result> work =
+                quotaOf(offer).hold(BYTES_BESIDE + length, () -> begin(group, offer.handler(), request));
+            if (request.isWatched()) {
+                group.watched().watch(grant, request, work, ending);
+            } else {
+                work.whenComplete(ending);
+            }
+        }
+    }
+
+    private static Result rollCall(ServedGroup group, ClientGrant grant, PortRequest request) {
+        try {
+            return group.onRollCall(grant, request);
+        } catch (MalformedException e) {
+            return refusal(e);
         }
     }
 
@@ -99,6 +145,9 @@ public final class Dispatcher {
     private static Result refusal(Throwable thrown) {
         final Throwable cause =
             thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof CancellationException) {
+            return CALLER_LEFT;
+        }
         return Result.refused(cause instanceof RaftException ? String.valueOf(cause.getMessage()) : cause.toString());
     }
 }

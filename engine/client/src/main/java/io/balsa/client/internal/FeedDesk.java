@@ -32,14 +32,15 @@ public final class FeedDesk {
     private CompletableFuture<Result> handle(PortRequest request) {
         final FeedMessages.Asked asked = FeedMessages.readRequest(request.body());
         if (underWay.left() <= 0) {
-            return CompletableFuture.completedFuture(Result.elsewhere(MOST_REQUESTS + " consumers wait at its port"));
+            return CompletableFuture.completedFuture(Result.overloaded(MOST_REQUESTS + " consumers wait at its port"));
         }
         final int share = (int) Math.min(MOST_BYTES, SHARED_BYTES / (underWay.held() + 1));
         final int maxBytes = Math.min(asked.maxBytes(), share);
         // The client takes a member for lost after an election timeout of silence.
         final long waitNs = Math.min(asked.waitNs(), member.config().electionTimeout().toNanos() / 2);
-        return underWay.hold(1, () -> member.feed(asked.position(), maxBytes, Duration.ofNanos(waitNs)))
-            .handle(this::result);
+        final CompletableFuture<Feed<byte[]>> feed =
+            underWay.hold(1, () -> member.feed(asked.position(), maxBytes, Duration.ofNanos(waitNs)));
+        return ClientRunner.cancelling(feed, feed.handle(this::result));
     }
 
     private Result result(@Nullable Feed<byte[]> feed, @Nullable Throwable thrown) {

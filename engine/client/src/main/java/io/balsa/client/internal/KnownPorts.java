@@ -10,6 +10,9 @@ import io.balsa.aeron.Endpoint;
 
 /** Keeps the ports that a client knows, and chooses the one to ask first: the leader's, where it answers. */
 final class KnownPorts {
+    /** The default of a member, which holds until an answer tells. */
+    static final long DEFAULT_TIMEOUT_NS = 300_000_000;
+
     /** So many ports are learned from answers, beside those that the client was given. */
     private static final int MOST_LEARNED = 63;
     /** A port that was silent is left out of the rotation for so many election timeouts: an election takes as long. */
@@ -23,8 +26,7 @@ final class KnownPorts {
     private final Map<Endpoint, Long> silentNs = new HashMap<>();
     private final Map<Endpoint, Long> followedNs = new HashMap<>();
     private Endpoint preferred;
-    /** The default of a member, until an answer tells. */
-    private long timeoutNs = 300_000_000;
+    private long timeoutNs = DEFAULT_TIMEOUT_NS;
 
     KnownPorts(List<Endpoint> addresses) {
         ports = new ArrayList<>(addresses.stream().distinct().toList());
@@ -68,9 +70,13 @@ final class KnownPorts {
         }
     }
 
+    /** Takes the election timeout from an answer of a member. */
+    void learnTimeout(PortAnswer answer) {
+        timeoutNs = answer.electionTimeoutMs() * 1_000_000L;
+    }
+
     /** A member of the client's group has answered. Returns the leader's port, if that is worth a try. */
     Optional<Endpoint> onMember(Endpoint port, PortAnswer answer, long nowNs) {
-        timeoutNs = answer.electionTimeoutMs() * 1_000_000L;
         final boolean isDone = answer.result().status() == Result.Status.DONE;
         if (answer.role() != PortAnswer.Role.FOLLOWS) {
             preferred = isDone ? port : preferred;

@@ -18,11 +18,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param operation a {@link PortOperation#number}
  * @param clusterId the first id that the client heard; empty before that
  * @param seenIndex the highest index in an answer to this client
+ * @param ticket    lacks in the requests of older clients, and in those for one member alone
  */
 public record PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body,
                           Ticket ticket) {
     /** The longest name of a group or a query, in bytes. */
     public static final int MAX_NAME = 1024;
+
+    private static final int WITHOUT_TICKET = RequestEncoder.clientEncodingOffset();
 
     /** Makes a request without a ticket. */
     public PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body) {
@@ -40,22 +43,30 @@ public record PortRequest(int operation, String group, OptionalLong clusterId, l
     /** Returns the message. */
     public byte[] encode() {
         final byte[] name = group.getBytes(UTF_8);
-        final byte[] bytes =
-            new byte[FIELDS + RequestEncoder.BLOCK_LENGTH + 2 * DATA_HEADER + name.length + body.length];
-        new RequestEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
+        final int blockLength = isWatched() ? RequestEncoder.BLOCK_LENGTH : WITHOUT_TICKET;
+        final byte[] bytes = new byte[FIELDS + blockLength + 2 * DATA_HEADER + name.length + body.length];
+        final MessageHeaderEncoder header = new MessageHeaderEncoder();
+        final RequestEncoder fields = new RequestEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, header)
             .clusterId(clusterId.orElse(0)).seenIndex(seenIndex).operation(operation)
-            .pinned((short) (clusterId.isPresent() ? 1 : 0))
-            .putGroup(name, 0, name.length).putBody(body, 0, body.length);
+            .pinned((short) (clusterId.isPresent() ? 1 : 0));
+        if (isWatched()) {
+            fields.client(ticket.client()).number(ticket.number()).leftNs(ticket.leftNs());
+        }
+        header.blockLength(blockLength);
+        fields.limit(FIELDS + blockLength);
+        fields.putGroup(name, 0, name.length).putBody(body, 0, body.length);
         return bytes;
     }
 
     /** Reads a message, or throws {@link MalformedException}. */
     public static PortRequest decode(byte[] bytes) {
-        final MessageReader in = new MessageReader(bytes, RequestDecoder.TEMPLATE_ID, RequestDecoder.BLOCK_LENGTH);
-        final RequestDecoder fields =
-            new RequestDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
+        final MessageReader in = new MessageReader(bytes, RequestDecoder.TEMPLATE_ID, WITHOUT_TICKET);
+        final MessageHeaderDecoder header = new MessageHeaderDecoder();
+        final RequestDecoder fields = new RequestDecoder().wrapAndApplyHeader(in.buffer(), 0, header);
+        final Ticket ticket = header.blockLength() < RequestDecoder.BLOCK_LENGTH || fields.client() == 0 ? Ticket.NONE
+            : new Ticket(fields.client(), fields.number(), fields.leftNs());
         return new PortRequest(fields.operation(), in.text(MAX_NAME),
             fields.pinned() == 0 ? OptionalLong.empty() : OptionalLong.of(fields.clusterId()), fields.seenIndex(),
-            in.data());
+            in.data(), ticket);
     }
 }

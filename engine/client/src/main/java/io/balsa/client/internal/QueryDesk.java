@@ -7,24 +7,33 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Outcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
-/** Answers clients' queries at a member. Each request runs its function anew. */
+/** Answers clients' queries at a member, and refuses those that would wait for more than half of their time. */
 public final class QueryDesk {
     /** The member's own reads wait behind so many functions at most. */
     private static final int MOST_QUERIES = 4096;
+    private static final Result TOO_LATE = Result.overloaded("the query has waited too long for its turn");
 
+    private final ServedGroup group;
     private final LocalMember<?> member;
+    private final QueryPace pace;
     /** Leaves most of {@code maxPending} to the member's own callers. */
     private final Quota underWay;
     /** By name: decodes a question, and returns what runs between two commands. */
     private final Map<String, Function<byte[], Supplier<Result>>> queries = new HashMap<>();
+    /** When the function of a request without a ticket last returned. Only the functions use it. */
+    private long unwatchedRanNs;
 
     /** Offers queries for the group. */
     public QueryDesk(ServedGroup group, LocalMember<?> member) {
+        this.group = group;
         this.member = member;
+        pace = new QueryPace(group::nowNs);
+        unwatchedRanNs = group.nowNs();
         underWay = new Quota(Math.clamp(member.config().maxPending() / 4, 1, MOST_QUERIES));
         group.on(PortOperation.QUERY, this::handle);
     }
@@ -65,10 +74,35 @@ public final class QueryDesk {
                 Result.notHere("the port answers no query " + asked.name() + "; add it with ClientPort's answer"));
         }
         if (underWay.left() <= 0) {
-            return CompletableFuture.completedFuture(Result.elsewhere("too many queries are under way at its port"));
+            return CompletableFuture.completedFuture(Result.overloaded("too many queries are under way at its port"));
         }
-        return underWay.hold(1, () -> member.look(query.apply(asked.question()), asked.reading()))
-            .thenApply(outcome -> result(outcome, request.seenIndex()));
+        final long arrivedNs = group.nowNs();
+        final long leftNs = request.ticket().leftNs();
+        final long waitNs = pace.waitNs(underWay.held(), arrivedNs);
+        if (waitNs > leftNs / 2) {
+            return CompletableFuture.completedFuture(Result.overloaded("a query would wait " + waitNs / 1_000_000
+                + " ms, more than half of its time; ask less often, or allow more time"));
+        }
+        final Supplier<Result> function = query.apply(asked.question());
+        final Supplier<Result> inTurn = request.isWatched()
+            ? () -> group.nowNs() - arrivedNs < leftNs ? function.get() : TOO_LATE
+            : () -> runUnwatched(function, arrivedNs);
+        final CompletableFuture<LookOutcome<Result>> look =
+            underWay.hold(1, () -> member.look(() -> pace.run(inTurn, arrivedNs), asked.reading()));
+        return ClientRunner.cancelling(look, look.thenApply(outcome -> result(outcome, request.seenIndex())));
+    }
+
+    /**
+     * Runs a query without a ticket, unless it has waited for an election timeout: its client has sent a copy by then.
+     * It runs all the same if no such query has run meanwhile, or a long queue would drop every copy.
+     */
+    private Result runUnwatched(Supplier<Result> function, long arrivedNs) {
+        if (group.nowNs() - arrivedNs >= group.electionTimeout().toNanos() && unwatchedRanNs - arrivedNs > 0) {
+            return TOO_LATE;
+        }
+        final Result result = function.get();
+        unwatchedRanNs = group.nowNs();
+        return result;
     }
 
     private static Result result(LookOutcome<Result> outcome, long seenIndex) {
@@ -76,6 +110,8 @@ public final class QueryDesk {
             case LookOutcome.Seen<Result> seen when seen.index() < seenIndex ->
                 Result.elsewhere("it has applied entry " + seen.index() + ", and the client has seen " + seenIndex);
             case LookOutcome.Seen<Result> seen -> new Result(seen.value().status(), seen.index(), seen.value().body());
+            case LookOutcome.NotReadable<Result> no when no.reason() == Outcome.Reason.OVERLOADED ->
+                Result.overloaded("too many reads wait at the member");
             case LookOutcome.NotReadable<Result> no -> Result.elsewhere("it cannot read now: " + no.reason());
             case LookOutcome.TimedOut<Result> late -> Result.elsewhere("its time ran out");
         };

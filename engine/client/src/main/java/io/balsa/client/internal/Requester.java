@@ -1,6 +1,7 @@
 package io.balsa.client.internal;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.internal.Failover;
@@ -19,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * hears, and keeps the highest index. It has no thread: its owner calls it from one thread at a time, and its futures
  * complete within those calls, never exceptionally.
  *
- * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates.
+ * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates. A port that
+ * vouches for the request in a {@link RollCall} is not silent.
  */
 public final class Requester {
     /** Batches go beyond this: a stream has few, and a refusal would end it. */
@@ -32,22 +36,35 @@ public final class Requester {
     private static final int SHORT_BYTES = 256 << 10;
     /** A port of the wrong group proves little, so the others get this many further turns, of up to three timeouts. */
     private static final int SILENCES_BESIDE_STRANGERS = 30;
+    /** The pause after a refusal for overload is a quarter of an election timeout, and doubles so often. */
+    private static final int MOST_DOUBLINGS = 3;
 
     private final KnownPorts ports;
     private final String group;
     private final Wire wire;
     private final Timers timers;
+    private final RandomGenerator random;
+    private final long clientId;
+    private final RollCaller rollCaller;
     private final Set<Call> calls = new LinkedHashSet<>();
     private OptionalLong clusterId = OptionalLong.empty();
     private long seenIndex;
+    private long lastNumber;
     private @Nullable String ended;
 
-    /** Begins with at least one address, and sends nothing yet. */
-    public Requester(List<Endpoint> addresses, String group, Wire wire, Timers timers) {
+    /**
+     * Begins with at least one address, and sends nothing yet.
+     *
+     * @param random draws the client's id and its pauses, so each client needs a seed of its own
+     */
+    public Requester(List<Endpoint> addresses, String group, Wire wire, Timers timers, RandomGenerator random) {
         ports = new KnownPorts(addresses);
         this.group = group;
         this.wire = wire;
         this.timers = timers;
+        this.random = random;
+        clientId = random.nextLong() | 1;
+        rollCaller = new RollCaller(ports, timers, this::sendRollCall);
     }
 
     /** Asks any member, the leader first. Cancelling the future ends the request. */
@@ -55,7 +72,7 @@ public final class Requester {
         return begin(new Call(operation, body, Optional.empty(), timeoutNs));
     }
 
-    /** Asks this member alone. */
+    /** Asks this member alone. Each copy reaches the handler: a job outlives its requests, and joins them itself. */
     public CompletableFuture<Response> askOnly(Endpoint member, PortOperation operation, byte[] body, long timeoutNs) {
         return begin(new Call(operation, body, Optional.of(member), timeoutNs));
     }
@@ -80,6 +97,7 @@ public final class Requester {
         if (ended == null) {
             ended = why;
             List.copyOf(calls).forEach(call -> call.finish(call.asked, Result.elsewhere(why)));
+            rollCaller.end();
         }
     }
 
@@ -101,21 +119,55 @@ public final class Requester {
         return call.response;
     }
 
+    /** Turns whatever comes from outside the client's group into a refusal. */
+    private PortAnswer read(byte[] bytes) {
+        final PortAnswer answer;
+        try {
+            answer = PortAnswer.decode(bytes);
+            MessageReader.require(answer.namesGroup() || answer.result().status() != Result.Status.DONE, "group");
+        } catch (MalformedException e) {
+            return PortAnswer.anonymous(Result.notHere(String.valueOf(e.getMessage())));
+        }
+        if (!answer.namesGroup()) {
+            return answer;
+        }
+        if (clusterId.isEmpty()) {
+            clusterId = OptionalLong.of(answer.clusterId());
+        }
+        // The request may have left before the id was pinned, so the port's own check is too little.
+        if (answer.clusterId() != clusterId.getAsLong()) {
+            return PortAnswer.anonymous(Result.ofOtherCluster(group, answer.clusterId(), clusterId.getAsLong()));
+        }
+        ports.learnTimeout(answer);
+        return answer;
+    }
+
+    private Runnable sendRollCall(Endpoint port, byte[] body, Consumer<Result> onResult) {
+        final Ticket ticket = new Ticket(clientId, ++lastNumber, Long.MAX_VALUE);
+        return wire.send(port, new PortRequest(RollCall.OPERATION, group, clusterId, seenIndex, body, ticket).encode(),
+            bytes -> onResult.accept(read(bytes).result()));
+    }
+
     /** One request, until it has a result. */
     private final class Call {
         private final CompletableFuture<Response> response = new CompletableFuture<>();
         private final PortOperation operation;
         private final byte[] body;
         private final Optional<Endpoint> only;
+        private final long number = ++lastNumber;
         private final long startNs = timers.nowNs();
         private final long timeoutNs;
         private final Failover<Endpoint> failover;
         private final Queue<Runnable> attempts = new ArrayDeque<>(2);
+        /** One for each port that owes an answer. */
+        private final List<RollCaller.Wait> owed = new ArrayList<>(1);
         private final Set<Endpoint> unable = new HashSet<>();
         private final Timers.Timer timer = timers.newTimer(this::onDue);
         private Endpoint asked;
         private long askedNs;
         private int waits;
+        private int overloads;
+        private long pausedUntilNs;
         /** The attempts since the last answer of any port. */
         private int unanswered;
         /** How often a port was silent and then another unable, since a member last said that it may serve later. */
@@ -150,8 +202,18 @@ public final class Requester {
         }
 
         private void attempt(long nowNs) {
-            failover.poll(nowNs).ifPresent(attempt -> send(attempt, nowNs));
-            timer.setAfter(Math.min(failover.dueNs() - nowNs, timeoutNs - (nowNs - startNs)));
+            long heldNs = pausedUntilNs - nowNs;
+            for (int place = 0; place < owed.size(); place++) {
+                heldNs = Math.max(heldNs, owed.get(place).vouchedNs(nowNs));
+            }
+            if (heldNs <= 0) {
+                failover.poll(nowNs).ifPresent(attempt -> send(attempt, nowNs));
+            }
+            timer.setAfter(Math.min(Math.max(heldNs, failover.dueNs() - nowNs), leftNs(nowNs)));
+        }
+
+        private long leftNs(long nowNs) {
+            return timeoutNs - (nowNs - startNs);
         }
 
         private void send(Failover.Attempt<Endpoint> attempt, long nowNs) {
@@ -162,11 +224,38 @@ public final class Requester {
             askedNs = nowNs;
             waits = 0;
             unanswered++;
+            for (int place = 0; place < owed.size(); place++) {
+                if (owed.get(place).port().equals(asked)) {
+                    if (owed.get(place).wouldRunCopy(nowNs)) {
+                        return;
+                    }
+                    owed.remove(place);
+                    break;
+                }
+            }
             if (attempts.size() == OPEN_ATTEMPTS) {
                 attempts.remove().run();
             }
-            final byte[] request = new PortRequest(operation.number(), group, clusterId, seenIndex, body).encode();
-            attempts.add(wire.send(asked, request, answer -> onAnswer(attempt, answer)));
+            if (only.isPresent()) {
+                attempts.add(wire.send(asked, request(Ticket.NONE), answer -> onAnswer(attempt, answer)));
+                return;
+            }
+            final RollCaller.Wait wait = rollCaller.add(asked, number, quietNs(), () -> timer.setAfter(0), nowNs);
+            owed.add(wait);
+            attempts.add(wire.send(asked, request(new Ticket(clientId, number, leftNs(nowNs))), answer -> {
+                wait.onAnswered();
+                owed.remove(wait);
+                onAnswer(attempt, answer);
+            }));
+        }
+
+        private byte[] request(Ticket ticket) {
+            return new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket).encode();
+        }
+
+        /** A port keeps a request for the feed for half an election timeout, while there are no entries. */
+        private long quietNs() {
+            return ports.electionTimeoutNs() / 8 * (operation.equals(PortOperation.FEED) ? 5 : 1);
         }
 
         private void onAnswer(Failover.Attempt<Endpoint> attempt, byte[] bytes) {
@@ -202,38 +291,32 @@ public final class Requester {
                 case ELSEWHERE -> {
                     unable.remove(member);
                     silences = 0;
-                    if (lastRefusal == null || lastRefusal.member().equals(member) || unable.isEmpty()) {
+                    if (lastRefusal == null || lastRefusal.member().equals(member)
+                        || (unable.isEmpty() && !lastRefusal.result().isOverloaded())) {
                         lastRefusal = new Response(member, result);
                     }
-                    goOn(attempt, only.isPresent() ? Optional.empty() : leader, nowNs);
+                    if (result.isOverloaded() && pause(nowNs) >= leftNs(nowNs) && owed.isEmpty()) {
+                        giveUp();
+                    } else {
+                        goOn(attempt, only.isPresent() ? Optional.empty() : leader, nowNs);
+                    }
                 }
             }
+        }
+
+        /** Holds the next attempt back, and returns for how long. Chance keeps the refused callers apart. */
+        private long pause(long nowNs) {
+            final long longestNs = (ports.electionTimeoutNs() / 4) << overloads;
+            overloads = Math.min(overloads + 1, MOST_DOUBLINGS);
+            final long pauseNs = random.nextLong(longestNs / 2, longestNs + 1);
+            pausedUntilNs = nowNs + pauseNs;
+            return pauseNs;
         }
 
         /** Counts turns instead of time, so that the client's own pause or lost network ends nothing. */
         private boolean noneIsLeft(Result.Status refusal) {
             return unable.containsAll(ports.all())
                 || silences >= ports.all().size() + (refusal == Result.Status.GONE ? 0 : SILENCES_BESIDE_STRANGERS);
-        }
-
-        /** Turns whatever comes from outside the client's group into a refusal. */
-        private PortAnswer read(byte[] bytes) {
-            final PortAnswer answer;
-            try {
-                answer = PortAnswer.decode(bytes);
-                MessageReader.require(answer.namesGroup() || answer.result().status() != Result.Status.DONE, "group");
-            } catch (MalformedException e) {
-                return PortAnswer.anonymous(Result.notHere(String.valueOf(e.getMessage())));
-            }
-            if (!answer.namesGroup()) {
-                return answer;
-            }
-            if (clusterId.isEmpty()) {
-                clusterId = OptionalLong.of(answer.clusterId());
-            }
-            // The request may have left before the id was pinned, so the port's own check is too little.
-            return answer.clusterId() == clusterId.getAsLong() ? answer
-                : PortAnswer.anonymous(Result.ofOtherCluster(group, answer.clusterId(), clusterId.getAsLong()));
         }
 
         private void goOn(Failover.Attempt<Endpoint> attempt, Optional<Endpoint> hint, long nowNs) {
@@ -244,15 +327,24 @@ public final class Requester {
         private void giveUp() {
             final Response refusal = lastRefusal;
             final String within = " within " + timeoutNs / 1_000_000 + " ms";
-            if (refusal == null) {
+            final Optional<RollCaller.Wait> atWork =
+                owed.stream().filter(wait -> wait.vouchedNs(timers.nowNs()) > 0).findFirst();
+            if (atWork.isPresent()) {
+                unserved(atWork.get().port(), within,
+                    " is still at work on it: it is overloaded, or the request is slow; allow more time");
+            } else if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
                     + " answered" + within + "; check that members serve there, and that they know this client's key"));
             } else if (refusal.result().status() != Result.Status.ELSEWHERE) {
                 finish(refusal.member(), refusal.result());
             } else {
-                finish(refusal.member(), Result.elsewhere("no member of " + group + " served the request" + within
-                    + "; " + refusal.member() + " says: " + refusal.result().why()));
+                unserved(refusal.member(), within, " says: " + refusal.result().why());
             }
+        }
+
+        private void unserved(Endpoint member, String within, String why) {
+            finish(member,
+                Result.elsewhere("no member of " + group + " served the request" + within + "; " + member + why));
         }
 
         private void finish(Endpoint member, Result result) {
@@ -265,6 +357,8 @@ public final class Requester {
             timer.cancel();
             attempts.forEach(Runnable::run);
             attempts.clear();
+            owed.forEach(RollCaller.Wait::leave);
+            owed.clear();
         }
     }
 }

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.balsa.aeron.ClientGrant;
 import io.balsa.raft.Leadership;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,9 @@ public final class ServedGroup {
     private final Duration electionTimeout;
     private final Supplier<Leadership> leadership;
     private final boolean advertisesPort;
+    private final LongSupplier clock;
+    private final LongSupplier leaderSilenceNs;
+    private final WatchedRequests watched;
     private final Map<Integer, Offer> offers = new HashMap<>();
 
     /** Carries out one operation. */
@@ -25,7 +30,8 @@ public final class ServedGroup {
          * Begins the operation, on the port's thread, so it must not block. The same request may come again, also at
          * other members. What is thrown, or fails the future, refuses the request with its message.
          *
-         * @return completes on any thread
+         * @return completes on any thread. The port cancels it once a {@linkplain PortRequest#isWatched watched} caller
+         *         has left, and the handler passes that on to the member
          */
         CompletableFuture<Result> handle(PortRequest request);
     }
@@ -36,15 +42,20 @@ public final class ServedGroup {
     /**
      * Describes the group.
      *
-     * @param advertisesPort whether members advertise their client ports, so that answers can name the leader's
+     * @param advertisesPort  whether members advertise their client ports, so that answers can name the leader's
+     * @param clock           monotonic, in nanoseconds, for any thread
+     * @param leaderSilenceNs as {@link io.balsa.raft.RaftNode#leaderSilence}
      */
     public ServedGroup(String name, long clusterId, Duration electionTimeout, Supplier<Leadership> leadership,
-                       boolean advertisesPort) {
+                       boolean advertisesPort, LongSupplier clock, LongSupplier leaderSilenceNs) {
         this.name = name;
         this.clusterId = clusterId;
         this.electionTimeout = electionTimeout;
         this.leadership = leadership;
         this.advertisesPort = advertisesPort;
+        this.clock = clock;
+        this.leaderSilenceNs = leaderSilenceNs;
+        watched = new WatchedRequests(electionTimeout.toNanos(), clock);
     }
 
     /** Adds an operation whose number is new. */
@@ -68,6 +79,21 @@ public final class ServedGroup {
     /** Returns how long a client waits for this member before it asks another as well. */
     public Duration electionTimeout() {
         return electionTimeout;
+    }
+
+    long nowNs() {
+        return clock.getAsLong();
+    }
+
+    WatchedRequests watched() {
+        return watched;
+    }
+
+    /** Answers a roll call. The client relies on the member until an election timeout after its last contact. */
+    Result onRollCall(ClientGrant grant, PortRequest call) {
+        final long vouchNs =
+            leadership.get().hasLeader() ? Math.max(0, electionTimeout.toNanos() - leaderSilenceNs.getAsLong()) : 0;
+        return Result.done(0, RollCall.of(vouchNs, watched.onRollCall(grant, call)).encode());
     }
 
     @Nullable

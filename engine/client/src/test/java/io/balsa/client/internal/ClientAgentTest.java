@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -70,7 +71,9 @@ class ClientAgentTest {
             ScriptedMember.GROUP, new Wire() {
                 @Override
                 public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
-                    asked.add(port.host());
+                    if (PortRequest.decode(request).operation() != RollCall.OPERATION) {
+                        asked.add(port.host());
+                    }
                     schedule.after(HOP_NS, () -> Optional.ofNullable(ports.get(port.host()))
                         .ifPresent(member -> member.ask(ClientGrant.WITHOUT_KEYS, request).thenAccept(onAnswer)));
                     return () -> {};
@@ -80,7 +83,7 @@ class ClientAgentTest {
                 public boolean isTransferring(Endpoint port) {
                     return port.host().equals(transferring);
                 }
-            }, schedule::now);
+            }, schedule::now, new SplittableRandom(1));
     }
 
     private <T> CompletableFuture<T> await(CompletableFuture<T> outcome) {

@@ -55,7 +55,7 @@ final class ScriptedMember implements LocalMember<String> {
     ScriptedMember(long clusterId, Codec<?> check, int window) {
         this.window = window;
         final ServedGroup group =
-            new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership, true);
+            new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership, true, () -> 0, () -> 0);
         final QueryDesk queries = new QueryDesk(group, this);
         queries.add("echo", Codec.STRING, Codec.STRING, text -> text.isEmpty() ? null : text);
         queries.add("repeat", Codec.LONG, Codec.STRING, count -> "x".repeat(count.intValue()));

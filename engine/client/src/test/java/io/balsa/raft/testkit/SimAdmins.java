@@ -59,7 +59,7 @@ public final class SimAdmins {
         private Client(int first) {
             final List<Endpoint> addresses = new ArrayList<>(ports.addresses());
             addresses.addFirst(port(first));
-            agent = new ClientAgent(addresses, SimPorts.GROUP, this, lab::nowNs);
+            agent = new ClientAgent(addresses, SimPorts.GROUP, this, lab::nowNs, lab.world().newRandom());
         }
 
         /** Keeps the requests of this operation back. */

@@ -119,7 +119,8 @@ final class SimPorts<R> {
         node.process().ifPresent(process -> {
             if (process.isAwake()) {
                 dispatchers.computeIfAbsent(process, this::open)
-                    .onRequest(ClientGrant.WITHOUT_KEYS, request.clone(), reply);
+                    .onRequest(ClientGrant.WITHOUT_KEYS, request.clone(), reply::accept);
+                dispatchers.get(process).onTime();
                 process.wake();
             } else { // it waits in the socket
                 world.schedule().after(timeoutNs / 20, () -> serve(node, request, reply));
@@ -130,7 +131,7 @@ final class SimPorts<R> {
     private Dispatcher open(SimProcess<R> process) {
         final LocalMember<R> member = new AgentMember<>(process.agent());
         final ServedGroup group = new ServedGroup(GROUP, process.status().clusterId(), Duration.ofNanos(timeoutNs),
-            () -> withPort(member.leadership()), advertised);
+            () -> withPort(member.leadership()), advertised, world.schedule()::now, () -> 0);
         final QueryDesk queries = new QueryDesk(group, member);
         queries.add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
         crowd.ifPresent(callers -> queries.add(SLOW, Codec.LONG, Codec.LONG,

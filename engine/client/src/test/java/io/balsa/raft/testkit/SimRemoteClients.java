@@ -162,7 +162,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         Client() {
             final List<Endpoint> addresses = new ArrayList<>(ports.addresses());
             Collections.shuffle(addresses, random);
-            agent = new ClientAgent(addresses, SimPorts.GROUP, ports.connect(this::run), world.schedule()::now);
+            agent = new ClientAgent(addresses, SimPorts.GROUP, ports.connect(this::run), world.schedule()::now,
+                world.newRandom());
         }
 
         private void run() {

@@ -1,0 +1,95 @@
+package io.balsa.client.internal;
+
+import static io.balsa.client.internal.MessageReader.DATA_HEADER;
+import static io.balsa.client.internal.MessageReader.FIELDS;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+
+import io.balsa.client.wire.MessageHeaderDecoder;
+import io.balsa.client.wire.MessageHeaderEncoder;
+import io.balsa.client.wire.RollCallDecoder;
+import io.balsa.client.wire.RollCallEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Lists the requests that a client waits for at a port or, as the answer, those that the port works on. A request takes
+ * about one byte.
+ */
+final class RollCall {
+    /** The operation. It needs no right, since it tells a client only of its own requests. */
+    static final int OPERATION = 5;
+
+    /** Exceeds what a port has under way. A client lists its oldest requests. */
+    private static final int MOST_NUMBERS = 1 << 17;
+
+    private final long vouchNs;
+    private final long[] numbers;
+
+    private RollCall(long vouchNs, long[] numbers) {
+        this.vouchNs = vouchNs;
+        this.numbers = numbers;
+    }
+
+    /** Takes the {@link Ticket#number}s in any order. */
+    static RollCall of(long vouchNs, Collection<Long> numbers) {
+        return new RollCall(vouchNs,
+            numbers.stream().mapToLong(Long::longValue).sorted().limit(MOST_NUMBERS).toArray());
+    }
+
+    /** Returns, for an answer, how long the client may rely on this member; 0 where it should ask another. */
+    long vouchNs() {
+        return vouchNs;
+    }
+
+    boolean has(long number) {
+        return Arrays.binarySearch(numbers, number) >= 0;
+    }
+
+    byte[] encode() {
+        final ByteArrayOutputStream steps = new ByteArrayOutputStream();
+        long last = 0;
+        for (final long number : numbers) {
+            long step = number - last;
+            for (; step >>> 7 != 0; step >>>= 7) {
+                steps.write((int) step | 0x80);
+            }
+            steps.write((int) step);
+            last = number;
+        }
+        final byte[] bytes = new byte[FIELDS + RollCallEncoder.BLOCK_LENGTH + DATA_HEADER + steps.size()];
+        new RollCallEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
+            .vouchNs(vouchNs).putNumbers(steps.toByteArray(), 0, steps.size());
+        return bytes;
+    }
+
+    /** Reads a message, or throws {@link MalformedException}. */
+    static RollCall decode(byte[] bytes) {
+        final MessageReader in = new MessageReader(bytes, RollCallDecoder.TEMPLATE_ID, RollCallDecoder.BLOCK_LENGTH);
+        final ByteBuffer steps = ByteBuffer.wrap(in.data());
+        final long[] numbers = new long[Math.min(steps.remaining(), MOST_NUMBERS)];
+        int count = 0;
+        for (long last = 0; steps.hasRemaining(); numbers[count++] = last) {
+            final long number = last + readStep(steps);
+            MessageReader.require(number > last && count < numbers.length, "number of a request");
+            last = number;
+        }
+        return new RollCall(
+            new RollCallDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder()).vouchNs(),
+            Arrays.copyOf(numbers, count));
+    }
+
+    private static long readStep(ByteBuffer steps) {
+        long step = 0;
+        for (int shift = 0; shift < Long.SIZE && steps.hasRemaining(); shift += 7) {
+            final byte part = steps.get();
+            step |= (part & 0x7fL) << shift;
+            if (part >= 0) {
+                return step;
+            }
+        }
+        throw new MalformedException("number of a request");
+    }
+}

@@ -1,0 +1,201 @@
+package io.balsa.client.internal;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+import io.balsa.aeron.Endpoint;
+
+/**
+ * Calls the roll at each port where requests of a client wait: one exchange tells the port which of them are still
+ * wanted, and the client which of them are under way. Requests that are answered promptly cause none. For one thread at
+ * a time.
+ */
+final class RollCaller {
+    /** While requests wait, a port gets so many roll calls in an election timeout. */
+    private static final int CALLS_IN_TIMEOUT = 4;
+    /** While callers leave, it gets so many at most. */
+    private static final int MOST_CALLS_IN_TIMEOUT = 32;
+    /** So many roll calls at one port may still be answered. */
+    private static final int OPEN_CALLS = 8;
+    /** One sending is relied on for so many election timeouts at most: a member's state machine may hang. */
+    private static final int MOST_TIMEOUTS = 100;
+    /** The same bound for long timeouts; the link waits twice as long for an answer. */
+    private static final long LONGEST_NS = 30_000_000_000L;
+    /** A live port without roll calls gets a request again after so many election timeouts; the last one repeats. */
+    private static final int[] REPEAT_AFTER = {4, 8, 16};
+
+    private final KnownPorts ports;
+    private final Timers timers;
+    private final Sender sender;
+    private final Map<Endpoint, Roll> rolls = new LinkedHashMap<>();
+
+    /** Sends a roll call as {@link Wire#send} does. */
+    @FunctionalInterface
+    interface Sender {
+        Runnable send(Endpoint port, byte[] body, Consumer<Result> onResult);
+    }
+
+    RollCaller(KnownPorts ports, Timers timers, Sender sender) {
+        this.ports = ports;
+        this.timers = timers;
+        this.sender = sender;
+    }
+
+    /**
+     * Notes that a request is sent to a port.
+     *
+     * @param quietNs how long an answer may take before it is worth a roll call
+     * @param onDoubt called when the port withdraws {@link Wait#vouchedNs}
+     */
+    Wait add(Endpoint port, long number, long quietNs, Runnable onDoubt, long nowNs) {
+        final Roll roll = rolls.computeIfAbsent(port, Roll::new);
+        final Wait wait = new Wait(roll, number, quietNs, onDoubt, nowNs);
+        final Wait earlier = roll.waits.put(number, wait);
+        wait.repeats = earlier == null ? 0 : Math.min(earlier.repeats + 1, REPEAT_AFTER.length - 1);
+        return wait;
+    }
+
+    /** Tells the ports at once of the callers that have left, and calls no more. */
+    void end() {
+        for (final Roll roll : List.copyOf(rolls.values())) {
+            if (roll.hasNews) {
+                roll.call(timers.nowNs());
+            }
+            roll.close();
+        }
+    }
+
+    /** One request's wait for one port. */
+    final class Wait {
+        private final Roll roll;
+        private final Long number;
+        private final long quietNs;
+        private final Runnable onDoubt;
+        private final long sentNs;
+        private int repeats;
+        private long vouchedUntilNs;
+        /** Up to here a port without roll calls has answered without a gap, so it has lost nothing. */
+        private long aliveNs;
+
+        private Wait(Roll roll, long number, long quietNs, Runnable onDoubt, long nowNs) {
+            this.roll = roll;
+            this.number = number;
+            this.quietNs = quietNs;
+            this.onDoubt = onDoubt;
+            sentNs = nowNs;
+            aliveNs = nowNs;
+        }
+
+        Endpoint port() {
+            return roll.port;
+        }
+
+        /** Returns how much longer the request needs no repetition anywhere; zero or less once it does. */
+        long vouchedNs(long nowNs) {
+            return Math.min(vouchedUntilNs, sentNs + timeouts(MOST_TIMEOUTS)) - nowNs;
+        }
+
+        /** Returns whether this port likely has the request, and would run a copy as well. */
+        boolean wouldRunCopy(long nowNs) {
+            return aliveNs > sentNs && nowNs - aliveNs <= ports.electionTimeoutNs()
+                && nowNs - sentNs < timeouts(REPEAT_AFTER[repeats]);
+        }
+
+        /** Ends the wait, since the port has answered. */
+        void onAnswered() {
+            roll.waits.remove(number, this);
+        }
+
+        /** Ends the wait, and has the port told so. */
+        void leave() {
+            if (roll.waits.remove(number, this) && !roll.hasNews) {
+                roll.hasNews = true;
+                roll.timer.setAfter(roll.calledNs + ports.electionTimeoutNs() / MOST_CALLS_IN_TIMEOUT - timers.nowNs());
+            }
+        }
+
+        private void onRollCall(RollCall underWay, long nowNs) {
+            if (!underWay.has(number)) { // its answer may be on the way, so the last word runs out by itself
+                return;
+            }
+            if (underWay.vouchNs() > 0) {
+                vouchedUntilNs = nowNs + Math.min(underWay.vouchNs(), ports.electionTimeoutNs());
+            } else if (vouchedUntilNs > nowNs) {
+                vouchedUntilNs = 0;
+                onDoubt.run();
+            }
+        }
+
+        private void onAlive(long nowNs) {
+            if (nowNs - aliveNs <= ports.electionTimeoutNs()) {
+                aliveNs = nowNs;
+            }
+        }
+
+        private long timeouts(int count) {
+            return Math.min(count * ports.electionTimeoutNs(), LONGEST_NS);
+        }
+    }
+
+    /** The waits for one port. It exists while its timer runs. */
+    private final class Roll {
+        private final Endpoint port;
+        private final Map<Long, Wait> waits = new LinkedHashMap<>();
+        private final Queue<Runnable> open = new ArrayDeque<>();
+        private final Timers.Timer timer = timers.newTimer(this::onDue);
+        /** Whether a caller has left since the last roll call. */
+        private boolean hasNews;
+        private long calledNs;
+
+        Roll(Endpoint port) {
+            this.port = port;
+            timer.setAfter(ports.electionTimeoutNs() / CALLS_IN_TIMEOUT);
+        }
+
+        private void onDue() {
+            if (waits.isEmpty() && !hasNews) {
+                close();
+                return;
+            }
+            final long nowNs = timers.nowNs();
+            if (hasNews || waits.values().stream().anyMatch(wait -> nowNs - wait.sentNs >= wait.quietNs)) {
+                call(nowNs);
+            }
+            timer.setAfter(ports.electionTimeoutNs() / CALLS_IN_TIMEOUT);
+        }
+
+        private void call(long nowNs) {
+            hasNews = false;
+            calledNs = nowNs;
+            if (open.size() == OPEN_CALLS) {
+                open.remove().run();
+            }
+            open.add(sender.send(port, RollCall.of(0, waits.keySet()).encode(), this::onResult));
+        }
+
+        private void onResult(Result result) {
+            final long nowNs = timers.nowNs();
+            if (result.status() != Result.Status.DONE) {
+                waits.values().forEach(wait -> wait.onAlive(nowNs));
+                return;
+            }
+            final RollCall underWay;
+            try {
+                underWay = RollCall.decode(result.body());
+            } catch (MalformedException unreadable) { // counts as silence, so the requests go on to other members
+                return;
+            }
+            List.copyOf(waits.values()).forEach(wait -> wait.onRollCall(underWay, nowNs));
+        }
+
+        private void close() {
+            timer.cancel();
+            open.forEach(Runnable::run);
+            rolls.remove(port);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.balsa.client.internal;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+import io.balsa.aeron.ClientGrant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the requests with a {@link Ticket} that are under way for one group at a port. It joins a copy to its original,
+ * and cancels the work for a caller that has left. For the port's thread; work may end on any thread.
+ */
+final class WatchedRequests {
+    /** A client has left once it has been silent for so many election timeouts. */
+    static final int SILENT_TIMEOUTS = 4;
+
+    private final long timeoutNs;
+    private final LongSupplier clock;
+    private final Map<ClientName, Client> clients = new LinkedHashMap<>();
+    private long sweptNs;
+
+    /** Takes the end of a request: its result, or what was thrown. */
+    interface Ending extends BiConsumer<@Nullable Result, @Nullable Throwable> {}
+
+    /** The key is part of the name, so that no other key reaches a client's requests. */
+    private record ClientName(String key, long id) {
+    }
+
+    private static final class Client {
+        final Map<Long, Request> requests = new ConcurrentHashMap<>();
+        long heardNs;
+        long mostSilenceNs;
+    }
+
+    private static final class Request {
+        final int operation;
+        final CompletableFuture<Result> work;
+        final long begunNs;
+        final long leftNs;
+        /** That of the latest copy: the client may have stopped waiting for the earlier ones. */
+        volatile Ending ending;
+
+        Request(PortRequest request, CompletableFuture<Result> work, Ending ending, long nowNs) {
+            operation = request.operation();
+            this.work = work;
+            begunNs = nowNs;
+            leftNs = request.ticket().leftNs();
+            this.ending = ending;
+        }
+    }
+
+    WatchedRequests(long timeoutNs, LongSupplier clock) {
+        this.timeoutNs = timeoutNs;
+        this.clock = clock;
+        sweptNs = clock.getAsLong();
+    }
+
+    /** Returns whether the request's original is under way. It then ends with this {@code ending} alone. */
+    boolean join(ClientGrant grant, PortRequest copy, Ending ending) {
+        final Request original = heard(grant, copy).requests.get(copy.ticket().number());
+        if (original == null || original.work.isDone() || original.operation != copy.operation()) {
+            return false;
+        }
+        original.ending = ending;
+        return true;
+    }
+
+    /** Watches a request that {@link #join} has found to be new. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action takes both kinds of result
+    void watch(ClientGrant grant, PortRequest first, CompletableFuture<Result> work, Ending ending) {
+        final Client client = heard(grant, first);
+        final Long number = first.ticket().number();
+        final Request request = new Request(first, work, ending, client.heardNs);
+        final Request displaced = client.requests.put(number, request);
+        if (displaced != null) {
+            displaced.work.cancel(false);
+        }
+        work.whenComplete((result, thrown) -> {
+            request.ending.accept(result, thrown); // first, so that no roll call misses a request ahead of its answer
+            client.requests.remove(number, request);
+        });
+    }
+
+    /** Cancels the earlier requests that a roll call leaves out, and returns the numbers of those under way. */
+    Set<Long> onRollCall(ClientGrant grant, PortRequest call) {
+        final RollCall wanted = RollCall.decode(call.body());
+        final Map<Long, Request> requests = heard(grant, call).requests;
+        requests.forEach((number, request) -> {
+            if (number < call.ticket().number() && !wanted.has(number)) {
+                request.work.cancel(false);
+            }
+        });
+        return Set.copyOf(requests.keySet());
+    }
+
+    /** Cancels the requests whose time is over, and those of silent clients. */
+    void sweep() {
+        final long nowNs = clock.getAsLong();
+        if (nowNs - sweptNs < timeoutNs / 16) {
+            return;
+        }
+        sweptNs = nowNs;
+        for (final Client client : List.copyOf(clients.values())) {
+            final boolean hasLeft = nowNs - client.heardNs >= client.mostSilenceNs;
+            for (final Request request : client.requests.values()) {
+                if (hasLeft || nowNs - request.begunNs >= request.leftNs) {
+                    request.work.cancel(false);
+                }
+            }
+        }
+        clients.values().removeIf(client -> client.requests.isEmpty());
+    }
+
+    private Client heard(ClientGrant grant, PortRequest request) {
+        final Client client =
+            clients.computeIfAbsent(new ClientName(grant.name(), request.ticket().client()), name -> new Client());
+        client.heardNs = clock.getAsLong();
+        // A client learns the election timeout with the cluster id, and calls the roll by the default until then.
+        client.mostSilenceNs = SILENT_TIMEOUTS
+            * (request.clusterId().isPresent() ? timeoutNs : Math.max(timeoutNs, KnownPorts.DEFAULT_TIMEOUT_NS));
+        return client;
+    }
+}
