@@ -40,8 +40,19 @@
  * answers name the leader's, and the client learns addresses that it was not given. Otherwise it tries its addresses in
  * turn.
  *
- * <p>After one election timeout of silence the client asks the next member as well, and takes the first answer. So a
- * query that runs longer than that is run more than once. The client keeps trying for as long as it is open.
+ * <p>While requests wait at a port, the client calls the roll there four times in an election timeout: one short
+ * exchange tells the port which requests are still wanted, and the client which are under way. The client repeats none
+ * of those while the member is in touch with a leader, for up to 100 election timeouts or 30 s. So a slow query runs
+ * once. After one election timeout without such word the client asks the next member as well, and takes the first
+ * answer. It keeps trying for as long as it is open.
+ *
+ * <p>A copy of a request joins its original while that is under way at the same port. The port drops the work that has
+ * not begun when its caller cancels, times out or has another member's answer, and when the client has been silent for
+ * four election timeouts. A command that is in the log already is applied all the same.
+ *
+ * <p>Ports of versions without roll calls run every copy. While such a port answers, it gets a request again after 4, 8
+ * and then 16 election timeouts. Clients of those versions repeat after each election timeout, so a port drops their
+ * queries that have waited as long, provided that another of them has run meanwhile.
  *
  * <p>The client pins the first cluster id that it hears, so that retries never reach a state that has lost commands. A
  * restored group has a new id and refuses that client: open a new one. While one of the ports is silent, the old
@@ -62,11 +73,18 @@
  * <tr><td>a batch of the feed <td>1 MiB of log, or one longer command; less while more than four consumers wait <td>the
  * next batch has the rest
  * <tr><td>requests under way at a client <td>65,536 <td>refused; streams go on
- * <tr><td>requests under way at a port <td>32 MiB, and 1 MiB each for {@code admin} and {@code backup} <td>the client
- * tries another member
+ * <tr><td>requests under way at a port <td>32 MiB, and 1 MiB each for {@code admin} and {@code backup} <td>refused as
+ * overload
+ * <tr><td>the wait of a query, as the port expects it from its recent pace <td>half of the query's time left <td>the
+ * same
+ * <tr><td>requests for the feed at a port <td>1,024 <td>the same
  * <tr><td>queries under way at a port <td>a quarter of {@code maxPending}, up to 4,096 <td>the same
  * <tr><td>commands under way at a port <td>half of {@code maxPending} <td>the same
  * <tr><td>what a client sends to a port in one round trip <td>about 440 KiB <td>it waits
  * </table>
+ *
+ * <p>After a refusal for overload the client pauses, and then asks the next member. The pause is 50 ms and a random
+ * part, whose bound doubles from a quarter of an election timeout to two. A call fails as soon as a pause would outlast
+ * its time, with a line that says {@code it is overloaded}.
  */
 package io.balsa.client;

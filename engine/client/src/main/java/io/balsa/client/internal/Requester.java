@@ -36,7 +36,7 @@ public final class Requester {
     private static final int SHORT_BYTES = 256 << 10;
     /** A port of the wrong group proves little, so the others get this many further turns, of up to three timeouts. */
     private static final int SILENCES_BESIDE_STRANGERS = 30;
-    /** The pause after a refusal for overload is a quarter of an election timeout, and doubles so often. */
+    /** A refusal for overload adds up to a quarter of an election timeout to the pause, which doubles so often. */
     private static final int MOST_DOUBLINGS = 3;
 
     private final KnownPorts ports;
@@ -308,7 +308,7 @@ public final class Requester {
         private long pause(long nowNs) {
             final long longestNs = (ports.electionTimeoutNs() / 4) << overloads;
             overloads = Math.min(overloads + 1, MOST_DOUBLINGS);
-            final long pauseNs = random.nextLong(longestNs / 2, longestNs + 1);
+            final long pauseNs = Failover.PAUSE_NS + random.nextLong(longestNs / 2, longestNs + 1);
             pausedUntilNs = nowNs + pauseNs;
             return pauseNs;
         }

@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RollCall {
     /** The operation. It needs no right, since it tells a client only of its own requests. */
-    static final int OPERATION = 5;
+    static final int OPERATION = 15;
 
     /** Exceeds what a port has under way. A client lists its oldest requests. */
     private static final int MOST_NUMBERS = 1 << 17;

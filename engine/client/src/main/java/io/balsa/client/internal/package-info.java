@@ -5,6 +5,11 @@
  * {@link io.balsa.client.internal.ServedGroup} a handler for it, and ask it through
  * {@link io.balsa.client.internal.Requester}. Groups, rights, the cluster id and failover are handled for it.
  *
+ * <h2>Repetitions</h2>
+ * A request has a {@link io.balsa.client.internal.Ticket}. {@code WatchedRequests} joins its copies at the port, and
+ * cancels the handler's future when the caller has left; {@code RollCaller} is the client's side. The jobs of
+ * administration go without tickets, since a job outlives its caller and keeps its outcome for later requests.
+ *
  * <h2>Streams and keys</h2>
  * A remote client runs the {@code StreamAgent} of the members, and a port keeps nothing of a stream, so any member can
  * take any batch. Up to four batches are under way: a command leaves at once on a quiet stream, and in the next batch

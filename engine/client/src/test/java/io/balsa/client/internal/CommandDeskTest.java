@@ -22,7 +22,7 @@ class CommandDeskTest {
 
     private final ScriptedMember member = new ScriptedMember(5, Codec.STRING);
     private final ServedGroup group =
-        new ServedGroup(ScriptedMember.GROUP, 5, Duration.ofMillis(300), member::leadership, true);
+        new ServedGroup(ScriptedMember.GROUP, 5, Duration.ofMillis(300), member::leadership, true, () -> 0, () -> 0);
 
     CommandDeskTest() {
         CommandDesk.serve(group, member, Codec.STRING, Codec.STRING);

@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.ClientGrant;
@@ -40,6 +42,9 @@ final class ScriptedMember implements LocalMember<String> {
     boolean commandsHang;
     CompletableFuture<SubmitOutcome<Long>> opening = completedFuture(new SubmitOutcome.Applied<>(index, 77L));
     final List<CompletableFuture<SubmitOutcome<String>>> futures = new ArrayList<>();
+    LongSupplier leaderSilenceNs = () -> 0;
+    /** Takes the outcome of a look, and what completes it. */
+    BiConsumer<CompletableFuture<?>, Runnable> turns = (outcome, function) -> function.run();
     BiFunction<CommandId, byte[], SubmitOutcome<String>> outcomes =
         (id, command) -> new SubmitOutcome.Applied<>(100 + id.sequence(), Codec.STRING.decode(command));
     Function<Feed.Position, CompletableFuture<Feed<byte[]>>> feeds =
@@ -53,9 +58,13 @@ final class ScriptedMember implements LocalMember<String> {
     }
 
     ScriptedMember(long clusterId, Codec<?> check, int window) {
+        this(clusterId, check, window, () -> 0);
+    }
+
+    ScriptedMember(long clusterId, Codec<?> check, int window, LongSupplier clock) {
         this.window = window;
-        final ServedGroup group =
-            new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership, true, () -> 0, () -> 0);
+        final ServedGroup group = new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership,
+            true, clock, () -> leaderSilenceNs.getAsLong());
         final QueryDesk queries = new QueryDesk(group, this);
         queries.add("echo", Codec.STRING, Codec.STRING, text -> text.isEmpty() ? null : text);
         queries.add("repeat", Codec.LONG, Codec.STRING, count -> "x".repeat(count.intValue()));
@@ -76,6 +85,10 @@ final class ScriptedMember implements LocalMember<String> {
         return answer;
     }
 
+    void onTime() {
+        dispatcher.onTime();
+    }
+
     @Override
     public RaftConfig config() {
         return RaftConfig.of(0, List.of(0));
@@ -92,9 +105,12 @@ final class ScriptedMember implements LocalMember<String> {
         if (readsHang) {
             return new CompletableFuture<>();
         }
-        return completedFuture(reading.maxAgeNs() < 0 && !leadership.leads()
-            ? new LookOutcome.NotReadable<>(Outcome.Reason.NOT_LEADER, leadership.leaderId())
-            : new LookOutcome.Seen<>(index, function.get()));
+        if (reading.maxAgeNs() < 0 && !leadership.leads()) {
+            return completedFuture(new LookOutcome.NotReadable<>(Outcome.Reason.NOT_LEADER, leadership.leaderId()));
+        }
+        final CompletableFuture<LookOutcome<T>> outcome = new CompletableFuture<>();
+        turns.accept(outcome, () -> outcome.complete(new LookOutcome.Seen<>(index, function.get())));
+        return outcome;
     }
 
     @Override
