@@ -103,8 +103,13 @@ public final class MarkedState {
                 "commit the date with the data");
         }
         // After kill -9 the mark may be in the page cache alone, and the log is about to rely on it.
-        disk.checkpoint(new StateMark(mark.clusterId(), mark.nodeId(), mark.storeId(), mark.index(), mark.term(),
-            mark.stateHash(), mark.time(), mark.date(), mark.members(), writeSessions()).encode()).run();
+        disk.checkpoint(withKeptReplies(mark).encode()).run();
+    }
+
+    /** A mark may bring more replies than this member keeps. */
+    private StateMark withKeptReplies(StateMark mark) throws IOException {
+        return new StateMark(mark.clusterId(), mark.nodeId(), mark.storeId(), mark.index(), mark.term(),
+            mark.stateHash(), mark.time(), mark.date(), mark.members(), writeSessions());
     }
 
     /** A rebuild never clears such a state: a changed program would meet this at every member, and lose them all. */
@@ -122,7 +127,6 @@ public final class MarkedState {
         }
     }
 
-    /** Returns the table with the replies that this member keeps, which may be fewer than a mark has brought. */
     private UnsafeBuffer writeSessions() throws IOException {
         final ByteArrayOutputStream table = new ByteArrayOutputStream();
         if (machine instanceof SessionMachine<?> sessions) {
