@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -190,6 +191,11 @@ public final class RaftAgent<R> {
     /** As {@link RaftNode#look(Supplier, Reading, java.time.Duration)}, without waiting. Any thread. */
     public <T> CompletableFuture<LookOutcome<T>> look(Supplier<? extends T> function, Reading reading) {
         return parts.looks.ask(function, reading, proposals);
+    }
+
+    /** As above, for a caller who cancels the future after {@code timeout}. */
+    <T> CompletableFuture<LookOutcome<T>> look(Supplier<? extends T> function, Reading reading, Duration timeout) {
+        return parts.looks.ask(function, reading, TimeUnit.NANOSECONDS.convert(timeout), proposals);
     }
 
     /**

@@ -369,6 +369,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * <pre>{@code node.look(() -> counts.get(name), Duration.ofSeconds(5))}</pre>
      *
      * <p>What the function throws is thrown here. Only the leader answers; a follower says who leads.
+     *
+     * <p>Looks run in the order in which they become readable, and share the machine's time equally with commands while
+     * both wait. A look is refused at once as {@link Outcome.Reason#OVERLOADED} if those before it, going by the latest
+     * ones, would take more than half of {@code timeout}. After a timeout or an interrupt the function is not begun.
      */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<? extends T> function, Duration timeout) {
         return look(function, Reading.LEADER, timeout);
@@ -378,7 +382,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<? extends T> function, Reading reading,
                                                             Duration timeout) {
         runner.refuseToWaitForItself("look", "lookAsync");
-        return runner.<LookOutcome<T>>await(agent.look(function, reading), timeout, LookOutcome.TimedOut::new);
+        return runner.<LookOutcome<T>>await(agent.look(function, reading, timeout), timeout,
+            LookOutcome.TimedOut::new);
     }
 
     /**

@@ -22,11 +22,16 @@ import io.balsa.raft.spi.Storage;
  *   4  commands and reads from callers   Proposals, Submissions -> RaftCore, RaftLog, Reads
  *   5  elections, heartbeats, new        RaftCore.onTime -> NodeEffects -> Outbox -> Transport
  *      entries for the followers
- *   6  committed entries                 RaftLog -> Applier -> StateMachine -> Completion
+ *   6  committed entries and looks,      RaftLog, Looks -> Applier -> StateMachine -> Completion
+ *      or the result of a call that
+ *      was away
  *   7  reads that are linearizable now   Reads -> ReadCompletion
  *   8  applied entries for consumers     RaftLog -> Feeds
  *   9  a short batch, if nothing waits   LoopForces -> RaftLog; by the thread that runs the cycle
  * }</pre>
+ *
+ * <p>A cycle in which step 6 picks up a call begins no other. So each step runs once between two slow calls, with the
+ * state machine at rest: step 4 needs that for timers and a new leader's first command, step 8 for the sessions.
  */
 public final class DutyCycle {
     /** {@link #doWork}: the calling thread has lost the node, see {@link Baton}, and must not touch it any more. */
@@ -94,6 +99,7 @@ public final class DutyCycle {
         parts.events.at(nowNs);
         parts.inbox.at(nowNs);
         parts.backlog.look(nowNs, core.commitIndex(), parts.applier.appliedIndex());
+        parts.looks.at(nowNs);
         parts.reads.at(nowNs, parts.applier.appliedIndex());
         parts.outbox.hasApplied(parts.applier.appliedIndex());
         parts.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
@@ -248,7 +254,7 @@ public final class DutyCycle {
             Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), askedForRoomNs + heartbeatNs));
         final long sendNs = Math.min(Math.min(parts.sender.dueNs(nowNs), parts.feeds.dueNs()),
             parts.submissions == null ? dueNs : Math.min(parts.submissions.dueNs(nowNs), parts.streams.dueNs()));
-        return Math.max(Math.min(dueNs, sendNs) - nowNs, BUSY_NS);
+        return Math.max(Math.min(Math.min(dueNs, sendNs), parts.looks.dueNs()) - nowNs, BUSY_NS);
     }
 
     /** Ends a pause between the log's forces, for a caller who may be waiting for the durable index of a status. */

@@ -130,7 +130,7 @@ public final class Wiring<R> {
     final Streams streams;
     final ForwardedEntries forwarded;
     final PeerChanges peerChanges;
-    final Baton baton = new Baton();
+    public final Baton baton = new Baton();
     final NodeEvents events = new NodeEvents();
     /** When the present cycle began; {@code DutyCycle} sets it. */
     long nowNs;

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The node calls it from one thread at a time, though not always from the same one, and what one call wrote the
  * next one sees: it needs no lock of its own, and must keep nothing in thread locals. A call may take its time. The
  * node goes on meanwhile: it leads, votes, stores, and answers reads of what is applied; only this command and those
- * after it wait. A call that itself waits for a later command waits for ever.
+ * after it wait. However many slow calls follow each other, timers, the feed and snapshots get a turn between two of
+ * them, and commands and looks share the time. A call that itself waits for a later command waits for ever.
  *
  * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it, so it must be
  * empty when the node starts. A machine that offers {@link #freeze} must also {@link #restore}; one that does not keeps

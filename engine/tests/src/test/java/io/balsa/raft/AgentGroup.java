@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.SimSnapshots;
@@ -99,6 +101,24 @@ final class AgentGroup {
     /** From now on each cycle of this node has time for one command only. */
     void appliesOneInACycle(int id) {
         applyTakesNs[id - 1] = 1_000_000_000;
+    }
+
+    /** Makes the call of the state machine that this node is in last so long. It loses the loop, and the group runs. */
+    void callIsAway(int id, long millis, Runnable afterEachCycle) {
+        final Baton baton = parts(id).baton;
+        assertTrue(baton.take(baton.call()));
+        for (long cycles = millis * 1_000_000 / CYCLE_NS; cycles > 0; cycles--) {
+            applyNs[id - 1] += CYCLE_NS;
+            cycle();
+            afterEachCycle.run();
+        }
+    }
+
+    /** As above, for a call that keeps the loop; the other nodes stand still too. */
+    void callKeepsTheLoop(int id, long millis) {
+        applyNs[id - 1] += millis * 1_000_000;
+        elapsedNs += millis * 1_000_000;
+        Arrays.setAll(nowNs, node -> nowNs[node] + millis * 1_000_000);
     }
 
     /** The process of this node is paused in its next cycle, just after the cycle has read the clock. */

@@ -204,7 +204,8 @@ class ApplierTest {
         }).doWork());
         assertEquals(upTo(100), applied);
         assertEquals(99, applier.appliedIndex());
-        assertEquals(101, applier.doWork());
+        assertEquals(1, applier.doWork(), "the cycle that picks the call up begins no other");
+        assertEquals(100, applier.doWork());
         assertEquals(upTo(200), applied);
         assertEquals(new RaftStatus.SlowApplies(1, 30), applier.status());
         assertEquals(100, applier.worthTelling().index());

@@ -3,7 +3,6 @@ package io.balsa.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -139,13 +138,14 @@ class LookTest {
         final Thread formerOwner = Thread.ofPlatform().start(applier::doWork);
         halfDone.await();
         assertTrue(baton.take(baton.call()));
-        final Look<Integer> look = new Look<>(bank::total, looks::add);
+        final Look<Integer> look = new Look<>(bank::total, Look.NO_TIMEOUT, looks::add);
         look.onReadable(0);
         assertEquals(0, applier.doWork());
         assertFalse(look.outcome().isDone());
         goOn.countDown();
         formerOwner.join();
-        assertEquals(2, applier.doWork());
+        assertEquals(1, applier.doWork());
+        assertEquals(1, applier.doWork());
         assertEquals(new LookOutcome.Seen<>(1, TOTAL), look.outcome().join());
     }
 
@@ -244,19 +244,5 @@ class LookTest {
         final CompletableFuture<LookOutcome<String>> behindThePartition = leader.look(() -> "seen");
         group.runsFor(1_000);
         assertInstanceOf(LookOutcome.NotReadable.class, behindThePartition.join());
-    }
-
-    @Test
-    void looksAndCommandsTakeTurns() {
-        final Looks looks = new Looks(3);
-        final List<Look<Integer>> all = IntStream.range(0, 4).mapToObj(i -> new Look<>(() -> i, looks::add)).toList();
-        all.forEach(look -> look.onReadable(1));
-        assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.OVERLOADED, -1), all.get(3).outcome().join());
-        assertSame(all.get(0), looks.next(true));
-        assertNull(looks.next(true));
-        assertSame(all.get(1), looks.next(true));
-        assertSame(all.get(2), looks.next(false));
-        assertNull(looks.next(false));
-        assertFalse(looks.areWaiting());
     }
 }

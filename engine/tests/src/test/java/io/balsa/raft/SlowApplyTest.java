@@ -86,17 +86,15 @@ class SlowApplyTest {
         group.offer(leader, 0, 3);
         group.machine(leader).awaitEntered();
         final RaftNode<?> node = group.node(leader);
-        final CompletableFuture<Feed<byte[]>> waiting = node.feedAsync(Feed.Position.START, 1, Duration.ofHours(1));
-        // Only the loop ends this wait, so another thread has it by then.
+        // Only the loop answers, so another thread has it by then.
         final Feed.Batch<byte[]> during =
             (Feed.Batch<byte[]>) node.feedAsync(Feed.Position.START, 1 << 20, HEARTBEAT).join();
-        assertEquals(List.of(List.of(), 0L), List.of(during.entries(), during.next().index()));
+        assertEquals(List.of(), during.entries());
+        final CompletableFuture<Feed<byte[]>> waiting = node.feedAsync(during.next(), 1, Duration.ofHours(1));
+        assertEquals(during, node.feedAsync(during.next(), 1 << 20, HEARTBEAT).join());
         assertFalse(waiting.isDone());
         group.machine(leader).release();
-        Feed.Batch<byte[]> batch = (Feed.Batch<byte[]>) waiting.join();
-        while (batch.entries().isEmpty()) { // one byte covers one entry, and the first ones are no commands
-            batch = (Feed.Batch<byte[]>) node.feedAsync(batch.next(), 1, Duration.ofHours(1)).join();
-        }
+        final Feed.Batch<byte[]> batch = (Feed.Batch<byte[]>) waiting.join();
         assertEquals(1, batch.entries().size());
         assertTrue(group.machine(leader).size() >= 1, "the feed is never ahead of the machine");
     }

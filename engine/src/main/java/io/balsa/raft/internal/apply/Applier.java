@@ -26,7 +26,8 @@ import io.balsa.raft.spi.Timed;
 /**
  * Shows committed commands to the state machine, in order, each once, and the results to whoever waits. Inline, as the
  * last thing of a duty cycle: a result that comes at once needs no other thread. A call that lasts may lose the loop to
- * another thread, see {@link Baton}; nothing is applied then until it is back.
+ * another thread, see {@link Baton}; nothing is applied then until it is back. The next call waits for the next cycle,
+ * so that every part of the loop finds the machine at rest between the two.
  */
 public final class Applier<R> {
     /** {@link #doWork}: the calling thread has lost the loop and must not touch the node any more. */
@@ -59,6 +60,8 @@ public final class Applier<R> {
     private Checkpoints checkpoints;
     /** Stays set after a call that failed, which may have left half a command in the state. */
     private boolean isInCall;
+    private boolean isJustBack;
+    private long overrunNs;
     private LongToIntFunction levelAt = index -> Levels.FIRST;
     private long commitIndex;
     private long appliedIndex;
@@ -149,9 +152,19 @@ public final class Applier<R> {
         return baton.isAway();
     }
 
-    /** Whether the state is that of {@link #appliedIndex}: no call is away, and no restore is due. */
-    boolean isSettled() {
-        return !baton.isAway() && toRestore == null;
+    /** Whether the last {@link #doWork} picked up a call that was away. */
+    boolean isJustBack() {
+        return isJustBack;
+    }
+
+    /** Returns by how much the calls of the last {@link #doWork} exceeded the cycle's budget. */
+    long overrunNs() {
+        return overrunNs;
+    }
+
+    /** Whether a restore is due or under way, so that the log may not fit {@link #appliedIndex}. */
+    boolean restores() {
+        return toRestore != null;
     }
 
     public ApplyCall<R> call() {
@@ -164,7 +177,8 @@ public final class Applier<R> {
      * @return how much was done, or {@link #LOOP_IS_GONE}
      */
     public int doWork() {
-        int done = 0;
+        isJustBack = false;
+        overrunNs = 0;
         if (baton.isAway()) {
             wakeups.flush();
             if (!baton.isBack()) {
@@ -174,8 +188,10 @@ public final class Applier<R> {
             baton.pickUp();
             baton.endBatch();
             finish(true);
-            done++;
+            isJustBack = true;
+            return 1;
         }
+        int done = 0;
         if (hasWork()) {
             stopwatch.beginBatch();
             baton.beginBatch();
@@ -187,6 +203,7 @@ public final class Applier<R> {
                 done += steps;
             } while (hasWork() && stopwatch.hasTimeLeft());
             baton.endBatch();
+            overrunNs = stopwatch.overrunNs();
         }
         return done;
     }
@@ -204,7 +221,8 @@ public final class Applier<R> {
     }
 
     private boolean isOtherCallDue() {
-        return snapshots.isDue() || looks.areWaiting() || (checkpoints != null && checkpoints.isDue());
+        return snapshots.isDue() || looks.areDue(appliedIndex < commitIndex)
+            || (checkpoints != null && checkpoints.isDue());
     }
 
     /** Returns how much was done, or {@link #LOOP_IS_GONE}: then this was the last it may do. */
@@ -266,7 +284,7 @@ public final class Applier<R> {
         }
         final boolean digestIsDue = appliedIndex + 1 == checkIndex;
         if (!entries.isCommand() && !digestIsDue && !call.isFor(entries.kind())) {
-            advanceTo(appliedIndex + 1);
+            advanceTo(appliedIndex + 1, 0);
             return true;
         }
         call.prepare(appliedIndex + 1, entries, digestIsDue);
@@ -324,7 +342,7 @@ public final class Applier<R> {
                 + " diverge; " + (call.failedCommand.isEmpty() ? "" : "the command is " + call.failedCommand + "; ")
                 + call.cure(), call.failure);
         }
-        advanceTo(call.index);
+        advanceTo(call.index, call.endedNs - call.startedNs);
         if (call.digestsState) { // before anybody is answered: a node that finds itself astray serves nothing more
             checkIndex = checks.nextAfter(appliedIndex);
             checks.computed(appliedIndex, call.stateHash);
@@ -339,9 +357,10 @@ public final class Applier<R> {
     }
 
     /** To the entry that {@link #entries} is at. */
-    private void advanceTo(long index) {
+    private void advanceTo(long index, long tookNs) {
         appliedIndex = index;
         appliedTerm = entries.term();
+        looks.onEntry(tookNs);
         snapshots.applied(ENTRY_BYTES + entries.length());
         if (checkpoints != null) {
             checkpoints.applied(ENTRY_BYTES + entries.length());
@@ -418,7 +437,7 @@ public final class Applier<R> {
     private void finishLook() {
         final Look<?> look = call.look;
         call.look = null; // or it would keep what the function returned
-        looks.finished();
+        looks.finished(call.endedNs - call.startedNs);
         look.finish(call.index, call.failure);
     }
 

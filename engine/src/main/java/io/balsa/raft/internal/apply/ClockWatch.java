@@ -32,6 +32,11 @@ public final class ClockWatch {
         this.clocks = clocks;
     }
 
+    /** Compares the members' clocks, and keeps what was last known of the group's date. */
+    void lookAtClocks() {
+        look(dateAheadMs);
+    }
+
     /** @param dateAheadMs how far the group's date is ahead of this node's clock, or {@link Clocks#UNKNOWN} */
     void look(long dateAheadMs) {
         this.dateAheadMs = dateAheadMs;

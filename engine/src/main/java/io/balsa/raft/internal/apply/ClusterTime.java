@@ -55,6 +55,8 @@ public final class ClusterTime {
     private long seenChanges = -1;
     private long seenNs;
     private long reviewNs;
+    /** Whether the last review could not read the machine's date, since a call was away. */
+    private boolean isReviewOwed;
     private boolean isOverdue;
     /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
     private long waitTerm;
@@ -99,7 +101,7 @@ public final class ClusterTime {
             clocks.tellLeader();
             return 0;
         }
-        if (clocks.nowNs() - reviewNs >= 0) {
+        if (clocks.nowNs() - reviewNs >= 0 || (isReviewOwed && !applier.isAway())) {
             review(tellsTime);
         }
         if (!tellsTime || !hasTimer() || !core.takesCommands()) {
@@ -118,10 +120,13 @@ public final class ClusterTime {
         final long agreedMs = clocks.agreedMs();
         isOverdue = tellsTime
             && (monotonicNs.getAsLong() - countedNs >= TIMEOUTS_UNWRITTEN * patienceNs || dateHasLeapt(agreedMs));
-        if (!tellsTime || agreedMs == Clocks.UNKNOWN || applier.isAway()) {
+        isReviewOwed = applier.isAway();
+        if (!tellsTime || agreedMs == Clocks.UNKNOWN) {
             watch.look(Clocks.UNKNOWN);
         } else if (!counts()) {
             watch.look(Math.max(writtenMs, agreedMs) - clocks.ownMs());
+        } else if (isReviewOwed) {
+            watch.lookAtClocks();
         } else {
             final long latestMs = clocks.latestMs();
             watch.look(latestMs == Clocks.UNBOUNDED ? Clocks.UNKNOWN

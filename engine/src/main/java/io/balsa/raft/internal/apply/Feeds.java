@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.Feed;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.session.SessionEntry;
-import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.thread.Mailbox;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
@@ -21,6 +20,9 @@ import org.agrona.DirectBuffer;
 public final class Feeds {
     /** For all consumers together, so that they delay commands and heartbeats little. */
     private static final int BYTES_PER_CYCLE = 64 << 10;
+    /** A slow call that keeps the loop makes cycles rare. Then a byte more is copied for each such span of its time. */
+    private static final int NS_PER_BYTE = 2;
+    private static final int MOST_BYTES_PER_CYCLE = 16 << 20;
     /** How often a request that waits for the id of the founding is looked at. */
     private static final long RECHECK_NS = 20_000_000;
     private static final String STOPPED = "this node has stopped; ask another member";
@@ -31,15 +33,14 @@ public final class Feeds {
     private final RaftCore core;
     private final RaftLog log;
     private final Applier<?> applier;
-    /** Null where the state machine has no sessions. */
-    private final SessionMachine<?> sessions;
+    private final FeedHorizon horizon;
     private final Mailbox<FeedRequest> asked = new Mailbox<>(request -> request.refuse(STOPPED));
     private final Queue<FeedRequest> waiting = new ArrayDeque<>();
     private final SessionEntry sessionEntry = new SessionEntry();
     private final RaftLog.EntryConsumer copy = this::copy;
     private FeedRequest served;
     private long bytesLeft;
-    /** The applied index that all waiting requests have been compared with, or -1. */
+    /** The last index that all waiting requests have been compared with, or -1. */
     private long seenIndex = -1;
     private long dueNs = Long.MAX_VALUE;
 
@@ -50,7 +51,7 @@ public final class Feeds {
         this.core = core;
         this.log = log;
         this.applier = applier;
-        sessions = machine instanceof SessionMachine<?> withSessions ? withSessions : null;
+        horizon = new FeedHorizon(applier, machine);
     }
 
     /** Asks for the entries behind a position. Any thread. */
@@ -63,12 +64,12 @@ public final class Feeds {
     /** Serves the requests; after the applier. Returns how much was done. */
     public int doWork(long nowNs) {
         int work = take(nowNs);
-        // A call that is away may change the sessions, and a restore replaces them.
-        final boolean mayRead = applier.isSettled();
-        if (waiting.isEmpty() || (nowNs < dueNs && (!mayRead || seenIndex == applier.appliedIndex()))) {
+        horizon.look();
+        final boolean mayRead = !applier.restores();
+        if (waiting.isEmpty() || (nowNs < dueNs && (!mayRead || seenIndex == horizon.lastIndex()))) {
             return work;
         }
-        bytesLeft = mayRead ? BYTES_PER_CYCLE : 0;
+        bytesLeft = mayRead ? Math.clamp(applier.overrunNs() / NS_PER_BYTE, BYTES_PER_CYCLE, MOST_BYTES_PER_CYCLE) : 0;
         dueNs = Long.MAX_VALUE;
         for (int left = waiting.size(); left > 0 && !asked.isClosed() && (bytesLeft > 0 || !mayRead); left--) {
             served = waiting.remove();
@@ -81,7 +82,7 @@ public final class Feeds {
             }
         }
         served = null;
-        seenIndex = bytesLeft > 0 ? applier.appliedIndex() : -1;
+        seenIndex = bytesLeft > 0 ? horizon.lastIndex() : -1;
         if (mayRead && bytesLeft <= 0) {
             dueNs = nowNs; // the rest have their turns in the next cycle
         }
@@ -106,7 +107,7 @@ public final class Feeds {
     /** Returns whether anything was copied or answered. */
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;
-        final long lastIndex = applier.appliedIndex();
+        final long lastIndex = horizon.lastIndex();
         final long base = log.firstIndex() - 1;
         if (request.index < base && origin.isAfterBackup(request.from, base)) {
             request.index = base; // also when nothing is read: the answer names this group, so it needs its index
@@ -166,12 +167,12 @@ public final class Feeds {
             request.entries.add(TimeEntry.read(index, term, buffer, offset, length));
         } else if (kind == RaftLog.SESSION && sessionEntry.wrap(buffer, offset, length).isWellFormed()
             && sessionEntry.isCommand()) {
-            if (sessions == null || index <= sessions.feedKnownFrom()) {
+            if (!horizon.knows(index)) {
                 request.gone = "the group has no record of whether entry " + index + " was applied: that record begins"
                     + " with enableFeed, and keeps the newest repetitions only; call enableFeed" + RELOAD;
                 return false;
             }
-            if (!sessions.hasSkipped(index)) {
+            if (!horizon.hasSkipped(index)) {
                 request.entries.add(command(index, term, buffer, sessionEntry.commandOffset(),
                     sessionEntry.commandLength()));
             }

@@ -12,15 +12,24 @@ import io.balsa.raft.internal.thread.NodeThread;
 
 /** A function of the state that a caller wants to have run between two commands, once the state is new enough. */
 public final class Look<T> implements ReadCompletion {
+    /** The timeout of a caller that has named none. */
+    public static final long NO_TIMEOUT = Long.MAX_VALUE;
+
     private final Supplier<? extends T> function;
+    private final long timeoutNs;
     private final Consumer<Look<?>> queue;
     private final CompletableFuture<LookOutcome<T>> outcome = new CompletableFuture<>();
     private T value;
 
     /** @param queue takes this once the state is new enough */
-    public Look(Supplier<? extends T> function, Consumer<Look<?>> queue) {
+    public Look(Supplier<? extends T> function, long timeoutNs, Consumer<Look<?>> queue) {
         this.function = Objects.requireNonNull(function, "function");
+        this.timeoutNs = timeoutNs;
         this.queue = queue;
+    }
+
+    long timeoutNs() {
+        return timeoutNs;
     }
 
     /** Completed on the loop; exceptionally with what the function threw. Who cancels it wants no answer any more. */

@@ -1,24 +1,35 @@
 package io.balsa.raft.internal.apply;
 
-import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
+import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.Proposals;
 
 /**
- * The functions of the state that may run now, and wait for the state machine to be free. They take turns with the
- * commands, so that neither holds up the other. Belongs to the loop.
+ * Queues the functions of the state that may run now, until it is their {@linkplain Turns turn}. It refuses one that
+ * would wait for more than half of its caller's timeout: in a longer queue each look would begin just before its caller
+ * leaves, and end too late. Belongs to the loop.
  */
 public final class Looks {
     private final int most;
-    private final Queue<Look<?>> waiting = new ArrayDeque<>();
+    private final SequencedSet<Look<?>> waiting = new LinkedHashSet<>();
+    /** Those whose callers have left. Any thread adds to it. */
+    private final Queue<Look<?>> abandoned = new ConcurrentLinkedQueue<>();
+    private final Turns turns = new Turns();
+    private final LookTimes times = new LookTimes();
     private Look<?> running;
-    private boolean wasLast;
+    private long nowNs;
+    /** When the last look began, and when it ended. */
+    private long beganNs;
+    private long endedNs;
 
     /** @param most may wait at once */
     public Looks(int most) {
@@ -28,7 +39,13 @@ public final class Looks {
     /** Asks for leave to read, after which the function waits here for its turn. Any thread. */
     public <T> CompletableFuture<LookOutcome<T>> ask(Supplier<? extends T> function, Reading reading,
                                                      Proposals<?> proposals) {
-        final Look<T> look = new Look<>(function, this::add);
+        return ask(function, reading, Look.NO_TIMEOUT, proposals);
+    }
+
+    /** As above, for a caller who cancels the future after {@code timeoutNs}. */
+    public <T> CompletableFuture<LookOutcome<T>> ask(Supplier<? extends T> function, Reading reading, long timeoutNs,
+                                                     Proposals<?> proposals) {
+        final Look<T> look = new Look<>(function, timeoutNs, this::add);
         final int code = proposals.offerRead(reading, look);
         if (code != Proposals.ACCEPTED) {
             look.onNotReadable(Proposals.reasonOf(code), Outcome.Rejected.NO_LEADER);
@@ -36,39 +53,77 @@ public final class Looks {
         return look.outcome();
     }
 
+    /** A cycle begins. */
+    public void at(long cycleNowNs) {
+        nowNs = cycleNowNs;
+        turns.at(nowNs);
+        dropAbandoned();
+    }
+
     public void add(Look<?> look) {
-        if (waiting.size() < most) {
-            waiting.add(look);
-        } else {
+        dropAbandoned();
+        if (running == null && waiting.isEmpty()) {
+            times.onIdle(nowNs - endedNs);
+        }
+        if (waiting.size() >= most || Backlog.isTooLong(expectedWaitNs(), look.timeoutNs())) {
             look.onNotReadable(Outcome.Reason.OVERLOADED, Outcome.Rejected.NO_LEADER);
+            return;
+        }
+        waiting.add(look);
+        final CompletableFuture<?> unused = look.outcome().exceptionally(cancellation -> {
+            abandoned.add(look);
+            return null;
+        });
+    }
+
+    private void dropAbandoned() {
+        for (Look<?> look = abandoned.poll(); look != null; look = abandoned.poll()) {
+            waiting.remove(look);
         }
     }
 
-    public boolean areWaiting() {
-        return !waiting.isEmpty();
+    private long expectedWaitNs() {
+        final long usualNs = times.usualNs();
+        return waiting.size() * usualNs + (running == null ? 0 : Math.max(0, usualNs - (nowNs - beganNs)));
     }
 
     /**
-     * Takes the next one that its caller still waits for.
+     * Returns whether one waits and may begin now.
      *
      * @param commandsWait whether there is a command to be applied
-     * @return null when it is a command's turn, or nobody waits
      */
-    public Look<?> next(boolean commandsWait) {
-        if (wasLast && commandsWait) {
-            wasLast = false;
-            return null;
+    boolean areDue(boolean commandsWait) {
+        return !waiting.isEmpty() && turns.isLooksTurn(commandsWait);
+    }
+
+    /** Returns when one may begin although nothing has come. */
+    public long dueNs() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : turns.dueNs();
+    }
+
+    /** Takes the next one that is {@linkplain #areDue due} and that its caller still waits for; null if none is. */
+    Look<?> next(boolean commandsWait) {
+        while (areDue(commandsWait)) {
+            final Look<?> look = waiting.removeFirst();
+            if (!look.outcome().isDone()) {
+                running = look;
+                beganNs = nowNs;
+                return look;
+            }
         }
-        do {
-            running = waiting.poll();
-        } while (running != null && running.outcome().isDone());
-        wasLast = running != null;
-        return running;
+        return null;
     }
 
     /** The function has returned. */
-    void finished() {
+    void finished(long tookNs) {
         running = null;
+        endedNs = Math.max(nowNs, beganNs + tookNs); // the cycle is older than a look that kept the loop
+        times.add(turns.onLook(tookNs));
+    }
+
+    /** An entry was applied. */
+    void onEntry(long tookNs) {
+        turns.onEntry(tookNs, !waiting.isEmpty());
     }
 
     /** Tells all who wait that the node has stopped, also whose function is running. The loop, or whoever ends it. */

@@ -65,6 +65,11 @@ final class Stopwatch {
         return readNs - deadlineNs < 0;
     }
 
+    /** Returns by how much this batch has exceeded the budget. */
+    long overrunNs() {
+        return Math.max(0, readNs - deadlineNs);
+    }
+
     /** Whether the last lap of this batch was quick. */
     boolean areCallsQuick() {
         return lapCalls > 1;

@@ -9,13 +9,16 @@
  * the readings of the clock. Each call keeps one compare-and-set of the {@code Baton}, so its caller is answered before
  * the next command changes the state, and only by the owner of the loop.
  * <li>{@code look} runs on the loop too. A lock would cost every command, and a descheduled reader would block them.
+ * <li>Looks and commands take turns by time, not by number: one slow look would otherwise cost each short command its
+ * whole length. See {@code Turns}.
  * <li>Each restore compares the state hash, which exposes an incomplete {@code freeze} or {@code restore} at its first
  * use.
  * </ul>
  *
  * <h2>The feed</h2>
- * The feed reads the log up to the applied index, 64 KiB a cycle for all consumers together. The log also holds
- * commands of sessions that had no effect, so the sessions record the newest 4,096 ranges of those. That record begins
- * at one index on all members, and belongs to the state hash and to snapshots.
+ * The feed reads the log up to the applied index, 64 KiB a cycle for all consumers together, and more after a slow
+ * call. The log also holds commands of sessions that had no effect, so the sessions record the newest 4,096 ranges of
+ * those. That record begins at one index on all members, and belongs to the state hash and to snapshots. While a call
+ * is away the feed reads a copy of it, so a consumer can ask many times during one slow call.
  */
 package io.balsa.raft.internal.apply;

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.RaftMetrics;
@@ -149,6 +150,11 @@ public class SessionMachine<R> implements StateMachine<R> {
     /** Whether the command of a session at this index was kept from the machine. */
     public boolean hasSkipped(long index) {
         return table.skipped().contains(index);
+    }
+
+    /** Returns {@link #hasSkipped} as of now, for use during later calls. */
+    public LongPredicate copyOfSkipped() {
+        return table.skipped() == null ? index -> false : table.skipped().copy()::contains;
     }
 
     private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry, boolean passesOver) {

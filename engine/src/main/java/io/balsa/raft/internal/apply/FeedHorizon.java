@@ -1,0 +1,49 @@
+package io.balsa.raft.internal.apply;
+
+import java.util.function.LongPredicate;
+
+import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.spi.StateMachine;
+
+/**
+ * Says how far the feed may read, and which commands of sessions up to there had no effect. A call that is away may
+ * change that record, so the feed then reads from a copy, made when the last such call came back. Belongs to the loop.
+ */
+final class FeedHorizon {
+    private final Applier<?> applier;
+    /** Null where the state machine has no sessions. */
+    private final SessionMachine<?> sessions;
+    private boolean usesCopy;
+    private long copiedIndex;
+    private long copiedKnownFrom = Long.MAX_VALUE;
+    private LongPredicate copiedSkips = index -> false;
+
+    FeedHorizon(Applier<?> applier, StateMachine<?> machine) {
+        this.applier = applier;
+        sessions = machine instanceof SessionMachine<?> withSessions ? withSessions : null;
+    }
+
+    /** Called in every cycle, after the applier and before the other methods. */
+    void look() {
+        usesCopy = sessions != null && applier.isAway();
+        if (sessions != null && applier.isJustBack()) {
+            copiedIndex = applier.appliedIndex();
+            copiedKnownFrom = sessions.feedKnownFrom();
+            copiedSkips = sessions.copyOfSkipped();
+        }
+    }
+
+    /** Returns the last entry that the feed may tell. */
+    long lastIndex() {
+        return usesCopy ? copiedIndex : applier.appliedIndex();
+    }
+
+    /** Returns whether {@link #hasSkipped} knows the command of a session at this index. */
+    boolean knows(long index) {
+        return sessions != null && index > (usesCopy ? copiedKnownFrom : sessions.feedKnownFrom());
+    }
+
+    boolean hasSkipped(long index) {
+        return usesCopy ? copiedSkips.test(index) : sessions.hasSkipped(index);
+    }
+}

@@ -1,0 +1,71 @@
+package io.balsa.raft.internal.apply;
+
+/**
+ * Shares the state machine's time between looks and commands while both wait. After a look, commands run for as long as
+ * it took, and the reverse. A side with nothing to run saves no time for later. Each call counts for a nanosecond at
+ * least, so without a clock the two alternate. Belongs to the loop.
+ *
+ * <p>A caller sends its next command only when the last one is answered, so none of its commands waits in between. If
+ * commands follow a slow look, the next look therefore waits until a tenth of that look's time has passed.
+ */
+final class Turns {
+    private static final int PAUSES_IN_A_LOOK = 10;
+    /** The loop sleeps no shorter. */
+    private static final long SHORTEST_PAUSE_NS = 1_000_000;
+
+    /** The time that commands are owed; negative where looks are owed some. */
+    private long owedNs;
+    /** The time of the commands that have kept looks waiting since the last look. */
+    private long commandsNs;
+    /** The pause that begins with the next cycle, or 0. It runs on the cycles' clock, which moves without calls. */
+    private long nextPauseNs;
+    private long pauseEndNs;
+    private boolean mayPause;
+    private boolean haveCommandsFollowed;
+
+    /** A cycle begins. */
+    void at(long nowNs) {
+        if (nextPauseNs > 0) {
+            pauseEndNs = nowNs + nextPauseNs;
+            nextPauseNs = 0;
+        } else if (mayPause) {
+            mayPause = nowNs - pauseEndNs < 0;
+        }
+    }
+
+    /** Returns whether a look that waits may begin now. */
+    boolean isLooksTurn(boolean commandsWait) {
+        return commandsWait ? owedNs <= 0 : !isPaused();
+    }
+
+    private boolean isPaused() {
+        return mayPause && haveCommandsFollowed;
+    }
+
+    /** Returns when a pause of the looks ends. */
+    long dueNs() {
+        return isPaused() ? pauseEndNs : Long.MAX_VALUE;
+    }
+
+    /** An entry was applied. */
+    void onEntry(long tookNs, boolean looksWait) {
+        haveCommandsFollowed = true;
+        if (looksWait) {
+            owedNs -= Math.max(1, tookNs);
+            commandsNs += tookNs;
+        } else if (owedNs != 0) {
+            owedNs = Math.max(0, owedNs - Math.max(1, tookNs));
+        }
+    }
+
+    /** A look has ended. Returns for how long it has delayed the next one, with the commands' share. */
+    long onLook(long tookNs) {
+        final long delayNs = tookNs + Math.min(tookNs, commandsNs);
+        owedNs = Math.min(owedNs, 0) + Math.max(1, tookNs);
+        commandsNs = 0;
+        haveCommandsFollowed = false;
+        mayPause = owedNs / PAUSES_IN_A_LOOK >= SHORTEST_PAUSE_NS;
+        nextPauseNs = mayPause ? owedNs / PAUSES_IN_A_LOOK : 0;
+        return delayNs;
+    }
+}
