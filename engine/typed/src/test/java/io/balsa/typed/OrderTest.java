@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -71,7 +72,7 @@ class OrderTest {
     }
 
     @Test
-    void oneThreadsCommandsKeepTheirOrderOverLostFramesAndHandOvers() throws InterruptedException {
+    void oneThreadsCommandsKeepTheirOrderOverLostFramesAndHandOvers() {
         final List<LinkFaults> faults = new ArrayList<>();
         try (LocalGroup<TypedNode<Step, Long>> group = LocalGroup.start(3, dir, member -> {
             faults.add(new LinkFaults(1));
@@ -85,10 +86,11 @@ class OrderTest {
                     submit(stream, 100);
                     outcomes.getLast().join().orElseThrow();
                     IntStream.range(0, 3).forEach(peer -> faults.get(follower).loseTo(peer, 1));
-                    submit(stream, 400);
-                    Thread.sleep(lossMs);
-                    IntStream.range(0, 3).forEach(peer -> faults.get(follower).loseTo(peer, 0));
-                    submit(stream, 1_200); // more than the window has room for
+                    final CompletableFuture<Void> healed = CompletableFuture.runAsync(
+                        () -> IntStream.range(0, 3).forEach(peer -> faults.get(follower).loseTo(peer, 0)),
+                        CompletableFuture.delayedExecutor(lossMs, TimeUnit.MILLISECONDS));
+                    submit(stream, 1_600); // more than the window has room for, so this waits for the end of the loss
+                    healed.join();
                 }
                 for (int handOvers = 0; handOvers < 3; handOvers++) {
                     submit(stream, 300);
