@@ -155,7 +155,7 @@ class PassOverTest {
             final int leader = group.leaderId();
             group.member(leader).submit(new Add(Long.MAX_VALUE), PATIENCE);
             final String[] words = group.member(leader).raft().ended().join().orElseThrow()
-                .replaceFirst(".*passOver\\((.*?)\\).*", "$1").split(", ");
+                .replaceFirst(".*passOver\\((.*?)\\).*", "$1").split(", ", -1);
             for (int id = 0; id < 3; id++) {
                 group.stop(id);
             }
