@@ -240,10 +240,10 @@ public final class Wiring<R> {
         reads = new Reads(core, configurations, links, outbox, callers,
             config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());
         final boolean isFounder = storage.upgradesByItself();
-        outbox.greetWith(isFounder ? Credentials.IS_FOUNDER : 0);
         final Upgrades upgrades = new Upgrades(config, core, log, links, credentials, isFounder);
         final String address = transport.addressOf(config.nodeId());
-        final Seats seats = new Seats(core, configurations, links, credentials, config.electionTimeout().toNanos());
+        final Seats seats =
+            new Seats(core, configurations, links, credentials, config.electionTimeout().toNanos(), isFounder);
         // The store's id is random. The boot and the time tell copies of one directory apart.
         final long chance = StateHash.of(StateHash.of(identity.storeId(), storage.boot()), nowNs);
         registrar = new Registrar(core, configurations, links, credentials, seats, addresses,

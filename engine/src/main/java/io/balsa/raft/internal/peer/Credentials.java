@@ -19,7 +19,7 @@ public final class Credentials implements Rows.Table {
     public static final long HAS_SESSIONS = 1;
     /** In the same field: the sender buffers {@link #MOST_BUFFERED} bytes of a snapshot. */
     public static final long HAS_SNAPSHOT_ROOM = 2;
-    /** In the same field: the sender's directory {@link io.balsa.raft.spi.Storage#upgradesByItself}. */
+    /** In the same field: the directory {@link io.balsa.raft.spi.Storage#upgradesByItself} and has replaced none. */
     public static final long IS_FOUNDER = 4;
     /** The second byte of the same field is the level that the sender knows to be committed; 0 in older programs. */
     static final int LEVEL_SHIFT = 8;

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.peer;
 
+import java.util.Arrays;
+
 import io.balsa.raft.core.Belonging;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Configurations;
@@ -38,6 +40,8 @@ public final class Seats implements Rows.Table {
     private static final int SERVING_TIMEOUTS = 2;
     /** Election timeouts within which a member that has lost its leader greets it again, with room to spare. */
     private static final int RETURN_TIMEOUTS = 6;
+    /** So many former directories of one id are remembered. */
+    private static final int FORMER_STORES = 16;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -49,10 +53,11 @@ public final class Seats implements Rows.Table {
     /** Since when the directory in each row has asked this node, as leader of that term, for another one's seat. */
     private final long[] askedNs = new long[Rows.MAX];
     private final long[] askedInTerm = new long[Rows.MAX];
-    /** The directory that had each row before the present one, and whether the present one had it before that. */
-    private final long[] formerStore = new long[Rows.MAX];
+    /** The directories that had each row before the present one, the latest first, and whether it is among them. */
+    private final long[][] formerStores = new long[Rows.MAX][FORMER_STORES];
     private final boolean[] hasReturned = new boolean[Rows.MAX];
     private final long electionTimeoutNs;
+    private final boolean isFounder;
 
     /**
      * Holds what a greeting says of the directory behind it.
@@ -62,7 +67,7 @@ public final class Seats implements Rows.Table {
      * @param isOpen   whether the entry that names it may have been lost; older programs do not say
      * @param joins    whether it was made for a newcomer, and has never had a vote
      * @param votes    whether it votes now, so that it is not being rebuilt
-     * @param founded  whether it was made to found a group
+     * @param founded  whether it was made to found a group, and has succeeded no other
      */
     record Claim(long store, long index, boolean hasVoted, boolean wasNamed, boolean isOpen, boolean joins,
                  boolean knowsItIsOut, boolean votes, boolean founded) {
@@ -79,9 +84,11 @@ public final class Seats implements Rows.Table {
         }
     }
 
+    /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
     public Seats(RaftCore core, Configurations configurations, Links links, Credentials credentials,
-                 long electionTimeoutNs) {
+                 long electionTimeoutNs, boolean isFounder) {
         this.electionTimeoutNs = electionTimeoutNs;
+        this.isFounder = isFounder;
         this.core = core;
         this.configurations = configurations;
         this.links = links;
@@ -95,25 +102,48 @@ public final class Seats implements Rows.Table {
         trustedStore[row] = Links.UNKNOWN;
         askedNs[row] = 0;
         askedInTerm[row] = 0;
-        formerStore[row] = Links.UNKNOWN;
+        Arrays.fill(formerStores[row], Links.UNKNOWN);
         hasReturned[row] = false;
     }
 
-    /** Returns what this node's greetings say of its own directory. */
+    /**
+     * Returns what this node's greetings say of its own directory. One that the group has named in the place of another
+     * is no founder's, however it was formatted: a member that lags would take it for a {@link #isRivalFounder rival}.
+     */
     long flags() {
         final Belonging belonging = core.belonging();
         return (belonging.wasNamed() ? WAS_NAMED : 0) | (belonging.awaitsNaming() ? AWAITS_NAMING : 0)
-            | (belonging.isOut() ? KNOWS_IT_IS_OUT : 0) | (belonging.isNamingOpen() ? 0 : HAS_NO_OPEN_NAMING);
+            | (belonging.isOut() ? KNOWS_IT_IS_OUT : 0) | (belonging.isNamingOpen() ? 0 : HAS_NO_OPEN_NAMING)
+            | (isFounder && !belonging.isNamingToBeKept() ? Credentials.IS_FOUNDER : 0);
     }
 
     /** Remembers the claim of the directory that has this row now; null for a program of level 1. */
     void onHello(int row, Claim claim) {
         if (claim == null || claims[row] == null || claim.store() != claims[row].store()) {
             askedInTerm[row] = 0;
-            hasReturned[row] = claim != null && claim.store() == formerStore[row];
-            formerStore[row] = claims[row] == null ? Links.UNKNOWN : claims[row].store();
+            hasReturned[row] = claim != null && placeOf(row, claim.store()) >= 0;
+            if (claims[row] != null) {
+                rememberFormer(row, claims[row].store());
+            }
         }
         claims[row] = claim;
+    }
+
+    /** Moves the directory to the front, so that two which take turns push no other one out. */
+    private void rememberFormer(int row, long store) {
+        final int place = placeOf(row, store);
+        System.arraycopy(formerStores[row], 0, formerStores[row], 1, place < 0 ? FORMER_STORES - 1 : place);
+        formerStores[row][0] = store;
+    }
+
+    /** Returns the place of a directory among the row's former ones, or -1. */
+    private int placeOf(int row, long store) {
+        for (int place = 0; place < FORMER_STORES; place++) {
+            if (formerStores[row][place] == store) {
+                return place;
+            }
+        }
+        return -1;
     }
 
     /** A member with a newer configuration follows the peer in this row, so this log only lags. */
