@@ -53,8 +53,6 @@ import io.balsa.raft.spi.Threads;
  */
 public final class BalsaNode {
     static final long DEFAULT_CLUSTER = idOf("balsa");
-    private static final Consumer<RaftConfig.Builder> RAFT_DEFAULTS = defaults -> {};
-    private static final Consumer<AeronConfig.Builder> NETWORK_DEFAULTS = defaults -> {};
 
     private final int id;
     private final SortedMap<Integer, Endpoint> members = new TreeMap<>();
@@ -70,8 +68,8 @@ public final class BalsaNode {
     private MmapConfig log = MmapConfig.defaults();
     private ThreadOptions loopThread = ThreadOptions.defaults();
     private ThreadOptions logThread = ThreadOptions.defaults();
-    private Consumer<RaftConfig.Builder> raftChange = RAFT_DEFAULTS;
-    private Consumer<AeronConfig.Builder> networkChange = NETWORK_DEFAULTS;
+    private Optional<Consumer<RaftConfig.Builder>> raftChange = Optional.empty();
+    private Optional<Consumer<AeronConfig.Builder>> networkChange = Optional.empty();
     private Consumer<RaftNode<?>> afterStart = node -> {};
 
     private BalsaNode(int id, Path dir) {
@@ -238,8 +236,8 @@ public final class BalsaNode {
      * warns when it replaces another.
      */
     public BalsaNode raft(Consumer<RaftConfig.Builder> change) {
-        warnIfRepeated("raft", !raftChange.equals(RAFT_DEFAULTS));
-        raftChange = Objects.requireNonNull(change, "change");
+        warnIfRepeated("raft", raftChange.isPresent());
+        raftChange = Optional.of(Objects.requireNonNull(change, "change"));
         return this;
     }
 
@@ -248,8 +246,8 @@ public final class BalsaNode {
      * replaces another.
      */
     public BalsaNode network(Consumer<AeronConfig.Builder> change) {
-        warnIfRepeated("network", !networkChange.equals(NETWORK_DEFAULTS));
-        networkChange = Objects.requireNonNull(change, "change");
+        warnIfRepeated("network", networkChange.isPresent());
+        networkChange = Optional.of(Objects.requireNonNull(change, "change"));
         return this;
     }
 
@@ -407,7 +405,7 @@ public final class BalsaNode {
 
     private RaftConfig raftConfig(SortedSet<Integer> ids) {
         final RaftConfig.Builder builder = RaftConfig.builder(id, ids);
-        raftChange.accept(builder);
+        raftChange.ifPresent(change -> change.accept(builder));
         final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
         named.addAll(passedOver);
         final RaftConfig raft = builder.passedOver(named).build();
@@ -426,7 +424,7 @@ public final class BalsaNode {
     private AeronConfig networkConfig(long cluster, SortedMap<Integer, Endpoint> places) {
         final AeronConfig.Builder builder = AeronConfig.builder(cluster, id, places, dir);
         clusterKey.ifPresent(builder::clusterKey);
-        networkChange.accept(builder);
+        networkChange.ifPresent(change -> change.accept(builder));
         return builder.build();
     }
 
