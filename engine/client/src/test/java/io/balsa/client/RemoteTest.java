@@ -127,6 +127,17 @@ class RemoteTest {
     }
 
     @Test
+    void eachMemberOfAWorkingGroupHearsFromALeaderAgainAndAgain() {
+        for (int id = 0; id < 3; id++) {
+            final long startNs = System.nanoTime();
+            while (group.member(id).node.raft().leaderSilence().toNanos() >= System.nanoTime() - startNs) {
+                assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), "member " + id + " stays out of touch");
+                client.query(SUM, "nobody", Reading.ANYWHERE, TIMEOUT);
+            }
+        }
+    }
+
+    @Test
     void closingAClientWaitsForItsCommands() {
         final List<CompletableFuture<SubmitOutcome<Long>>> outcomes;
         try (BalsaClient brief = open(KEYS.get("submit"))) {

@@ -98,7 +98,9 @@ final class BatchAnswer<R extends @Nullable Object> {
         } else if (applied.isEmpty()
             && (outcome instanceof SubmitOutcome.Rejected || isUnknown(outcome, SubmitOutcome.Cause.STOPPED))) {
             cancelRest();
-            result.complete(Result.elsewhere("it takes no commands now: " + outcome));
+            result.complete(outcome instanceof SubmitOutcome.Rejected<R> no
+                && no.reason() == SubmitOutcome.Reason.OVERLOADED ? Result.overloaded("too many commands wait")
+                    : Result.elsewhere("it takes no commands now: " + outcome));
             return false;
         } else {
             finish(isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED));

@@ -71,7 +71,7 @@ public final class CommandDesk<R extends @Nullable Object> {
                 : "it knows no leader"));
         }
         if (underWay.left() <= 0) {
-            return completedFuture(Result.elsewhere(BUSY));
+            return completedFuture(Result.overloaded(BUSY));
         }
         final CompletableFuture<Result> result = new CompletableFuture<>();
         underWay.hold(1, () -> member.openSession(request.isWatched() ? FOR_A_SESSION : timeout))
@@ -95,7 +95,7 @@ public final class CommandDesk<R extends @Nullable Object> {
     private CompletableFuture<Result> close(PortRequest request) {
         final long session = StreamMessages.readOpened(request.body()).session();
         sizes.forget(session);
-        return underWay.left() <= 0 ? completedFuture(Result.elsewhere(BUSY))
+        return underWay.left() <= 0 ? completedFuture(Result.overloaded(BUSY))
             : underWay.hold(1, () -> member.closeSession(session, FOR_A_SESSION)).thenApply(CommandDesk::closed);
     }
 
@@ -114,7 +114,7 @@ public final class CommandDesk<R extends @Nullable Object> {
         batch.commands().forEach(this::check);
         final long left = underWay.left();
         if (left <= 0) {
-            return completedFuture(Result.elsewhere(BUSY));
+            return completedFuture(Result.overloaded(BUSY));
         }
         final ReplySizes.Expected expected = sizes.of(batch.first().session());
         final int taken = Math.clamp(Math.min(left, expected.allowedFrom(batch.first())), 0, batch.commands().size());

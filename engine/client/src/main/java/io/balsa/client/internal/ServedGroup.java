@@ -60,7 +60,8 @@ public final class ServedGroup {
 
     /** Adds an operation whose number is new. */
     public ServedGroup on(PortOperation operation, Handler handler) {
-        if (offers.putIfAbsent(operation.number(), new Offer(operation, handler)) != null) {
+        if (operation.number() == RollCall.OPERATION
+            || offers.putIfAbsent(operation.number(), new Offer(operation, handler)) != null) {
             throw new IllegalArgumentException("operation " + operation.number() + " has a handler already");
         }
         return this;
