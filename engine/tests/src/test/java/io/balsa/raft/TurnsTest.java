@@ -167,7 +167,7 @@ class TurnsTest {
     @Test
     void aNewLeaderTakesCommandsThoughLooksNeverPause() {
         start(3, 128);
-        looksNeverPause(2);
+        IntStream.range(0, 500).forEach(i -> slowLook(2, 5, LONG)); // too short to be followed by a pause
         assertEquals(Optional.empty(), await(group.agent(1).handOver(2)));
         final CompletableFuture<SubmitOutcome<Long>> submitted = group.agent(2).submit(new byte[1], LONG);
         within(400, submitted::isDone, "the first command");
