@@ -1,10 +1,13 @@
 package io.balsa.benchmarks.drill;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntSupplier;
+import java.util.stream.LongStream;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
@@ -37,12 +40,16 @@ final class ServiceFlood {
         this.streamIds = streamIds;
     }
 
-    /** Returns when all callers have left. */
+    /** Returns when all callers have left. The streams are opened first, since a flooded group may give none. */
     FloodCount run(Duration length) throws InterruptedException {
         try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor(); client) {
-            callers.execute(() -> sendAndLeave(LARGE_REPLIES, 0, REPLY_BYTES, length));
-            for (long wave = 0; wave < length.dividedBy(WAVE); wave++) {
-                callers.execute(() -> sendAndLeave(SLOW_COMMANDS, COMMAND_MS, 0, IMPATIENT));
+            final List<CommandStream<Ledger.Order, String>> streams = LongStream.range(0, length.dividedBy(WAVE))
+                .mapToObj(wave -> CompletableFuture.supplyAsync(this::openStream, callers)).toList().stream()
+                .flatMap(opened -> opened.join().stream()).toList();
+            for (CommandStream<Ledger.Order, String> stream : streams) {
+                callers.execute(stream == streams.getFirst()
+                    ? () -> sendAndLeave(stream, LARGE_REPLIES, 0, REPLY_BYTES, length)
+                    : () -> sendAndLeave(stream, SLOW_COMMANDS, COMMAND_MS, 0, IMPATIENT));
                 callers.execute(this::ask);
                 Thread.sleep(WAVE);
             }
@@ -50,9 +57,19 @@ final class ServiceFlood {
         return count;
     }
 
+    private Optional<CommandStream<Ledger.Order, String>> openStream() {
+        try {
+            return Optional.of(client.stream(Ledger.ORDERS, Ledger.REPLIES, Program.TIMEOUT.multipliedBy(2)));
+        } catch (RaftException e) {
+            count.add("streams not opened");
+            return Optional.empty();
+        }
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the action only counts
-    private void sendAndLeave(int commands, int millis, int replyBytes, Duration timeout) {
-        try (CommandStream<Ledger.Order, String> stream = client.stream(Ledger.ORDERS, Ledger.REPLIES, timeout)) {
+    private void sendAndLeave(CommandStream<Ledger.Order, String> stream, int commands, int millis, int replyBytes,
+                              Duration timeout) {
+        try (stream) {
             final int id = streamIds.getAsInt();
             long taken = 0;
             for (int i = 0; i < commands; i++) {
@@ -67,8 +84,6 @@ final class ServiceFlood {
                     case SubmitOutcome.Unknown<String> unknown -> "commands unknown";
                 }));
             }
-        } catch (RaftException e) {
-            count.add("streams not opened");
         }
     }
 
