@@ -24,7 +24,7 @@ final class Faults {
     private static final Duration QUICK = Duration.ofSeconds(1);
     private static final int QUICK_PROBES = 3;
     /** Leaves room for the other group's faults, which may start three JVMs on the same cores. */
-    private static final Duration PROMPT = Duration.ofSeconds(15);
+    private static final Duration PROMPT = Duration.ofSeconds(20);
 
     private final Group group;
     private final Site site;

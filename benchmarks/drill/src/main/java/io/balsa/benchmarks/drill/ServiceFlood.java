@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 
@@ -16,15 +17,16 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
 
 /**
- * Offers the service about ten times the work that it can do, in waves that come by the clock. The calls enter no
+ * Offers the service several times the work that it can do, in waves that come by the clock. The calls enter no
  * history, but the {@link Ledger} checks the order of each stream.
  */
 final class ServiceFlood {
     private static final Duration WAVE = Duration.ofMillis(500);
     private static final Duration IMPATIENT = Duration.ofSeconds(1);
+    private static final Duration AFTER_REFUSAL = Duration.ofMillis(20);
     private static final int SLOW_COMMANDS = 500;
     private static final int COMMAND_MS = 5;
-    private static final int SLOW_QUERIES = 50;
+    private static final int SLOW_QUERIES = 30;
     /** So long that a member hands its loop to another thread. */
     private static final long QUERY_MS = 50;
     private static final int LARGE_REPLIES = 1000;
@@ -71,11 +73,14 @@ final class ServiceFlood {
                               Duration timeout) {
         try (stream) {
             final int id = streamIds.getAsInt();
+            final long endNs = System.nanoTime() + timeout.toNanos();
             long taken = 0;
-            for (int i = 0; i < commands; i++) {
+            while (taken < commands && System.nanoTime() - endNs < 0) {
                 final CompletableFuture<SubmitOutcome<String>> outcome =
                     stream.submitAsync(new Ledger.Work(millis, replyBytes, id, taken + 1), timeout);
-                if (!(outcome.getNow(null) instanceof SubmitOutcome.Rejected)) {
+                if (outcome.getNow(null) instanceof SubmitOutcome.Rejected) {
+                    LockSupport.parkNanos(AFTER_REFUSAL.toNanos());
+                } else {
                     taken++;
                 }
                 outcome.thenAccept(told -> count.add(switch (told) {

@@ -16,12 +16,12 @@ final class OverloadFaultTest {
 
     @Test
     void aSlowRecoveryIsAFinding() {
-        nowNs = 25 * SECOND;
+        nowNs = 30 * SECOND;
         Faults.judgeRecovery(journal, "service", 5 * SECOND, 10 * SECOND);
         assertEquals(List.of(), journal.findings());
-        nowNs = 26 * SECOND;
+        nowNs = 31 * SECOND;
         Faults.judgeRecovery(journal, "service", 5 * SECOND, 10 * SECOND);
-        assertEquals(List.of("0:26.0 service: answers were slow for 16.0 s after an overload; 15 s are allowed"),
+        assertEquals(List.of("0:31.0 service: answers were slow for 21.0 s after an overload; 20 s are allowed"),
             journal.findings());
     }
 
