@@ -133,7 +133,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         this.window = window;
         this.maxCommandBytes = maxCommandBytes;
         limits = new StreamWindow(window);
-        this.session = new StreamSession(route, session);
+        this.session = new StreamSession(route::openSession, route::submit, route::closeSession, session);
         numbered = (Command<R>[]) new Command<?>[window];
     }
 

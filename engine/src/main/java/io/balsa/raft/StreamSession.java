@@ -2,7 +2,10 @@ package io.balsa.raft;
 
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
@@ -29,7 +32,9 @@ final class StreamSession {
     private static final long GIVE_BACK_NS = 10_000_000_000L;
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final StreamAgent.Route<?> route;
+    private final Supplier<CompletableFuture<? extends SubmitOutcome<?>>> opener;
+    private final BiFunction<CommandId, byte[], CompletableFuture<? extends SubmitOutcome<?>>> submitter;
+    private final LongFunction<CompletableFuture<? extends SubmitOutcome<?>>> closer;
     private long id;
     /** Whether the session was kept over an idle time, and may have expired. */
     private boolean isDoubtful;
@@ -44,8 +49,13 @@ final class StreamSession {
     private long idleDueNs = NEVER;
     private long giveUpNs = NEVER;
 
-    StreamSession(StreamAgent.Route<?> route, long id) {
-        this.route = route;
+    /** Takes the three requests of the stream's route. */
+    StreamSession(Supplier<CompletableFuture<? extends SubmitOutcome<?>>> opener,
+                  BiFunction<CommandId, byte[], CompletableFuture<? extends SubmitOutcome<?>>> submitter,
+                  LongFunction<CompletableFuture<? extends SubmitOutcome<?>>> closer, long id) {
+        this.opener = opener;
+        this.submitter = submitter;
+        this.closer = closer;
         this.id = id;
     }
 
@@ -73,12 +83,12 @@ final class StreamSession {
 
     /** Begins to open or to confirm a session. The caller passes the outcome to {@link #onPrepared}. */
     CompletableFuture<? extends SubmitOutcome<?>> prepare() {
-        request = lastApplied == null ? route.openSession() : repeat(lastApplied);
+        request = lastApplied == null ? opener.get() : repeat(lastApplied);
         return request;
     }
 
     private CompletableFuture<? extends SubmitOutcome<?>> repeat(byte[] command) {
-        return route.submit(name(lastSequence, lastSequence), command);
+        return submitter.apply(name(lastSequence, lastSequence), command);
     }
 
     /** Returns false where the request has failed, and is to be repeated after a pause. */
@@ -156,7 +166,7 @@ final class StreamSession {
             return;
         }
         isClosing = true;
-        await(route.closeSession(id), outcome -> {
+        await(closer.apply(id), outcome -> {
             isClosing = false;
             final byte[] last = lastApplied;
             final boolean isKept = last != null && outcome.equals(new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
