@@ -24,7 +24,8 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
     /**
      * Adds a command to the stream. The call waits for room, and that counts for {@code timeout}. A stream has room for
      * as many commands as it has completed in the last tenths of a second: 8 at first, and 1,024 or 16 MiB at most. In
-     * the state machine or a completion the call never waits, and may use all 1,024.
+     * the state machine or a completion the call never waits, and may use all 1,024. So may a timeout below 200 ms,
+     * unless an answer has been late in the last seconds.
      *
      * <ul>
      * <li>{@code Applied}: the command and all before it are applied.

@@ -187,7 +187,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
         final byte[] copy = bytes.clone();
         final int needed = limits.placesFor(bytes.length);
-        if (!limits.take(needed, waitsForRoom)) {
+        if (!limits.take(needed, waitsForRoom && limits.holdsToRoom(timeoutNs))) {
             if (!waitsForRoom) {
                 return rejected(Reason.OVERLOADED);
             }

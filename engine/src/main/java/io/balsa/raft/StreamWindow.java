@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * <ul>
  * <li>It takes commands while it has places. A caller that may wait gets only as many places as the stream has lately
  * completed within its horizon, so the backlog of all streams is what the group does in that time. The horizon is 200
- * ms, and longer on a long round trip.
+ * ms, and longer on a long round trip. While answers come in time, a timeout below 200 ms gets any free place.
  * <li>It sends as many as have replies of 4 MiB together, judged by the latest ones; four before the first reply of a
  * session. After a failed attempt it sends one, and one more for each answer.
  * </ul>
@@ -63,8 +63,9 @@ final class StreamWindow {
     /** Counts the places that are taken. Only callers that may wait use the queue. */
     @SuppressWarnings("serial") // never serialized
     private final class Places extends AbstractQueuedSynchronizer {
+        /** A long command may reach beyond {@code most}, or short ones would keep it out. */
         boolean take(int needed, int most) {
-            for (int taken = getState(); taken == 0 || taken + needed <= most; taken = getState()) {
+            for (int taken = getState(); taken < most && taken + needed <= size; taken = getState()) {
                 if (compareAndSetState(taken, taken + needed)) {
                     return true;
                 }
@@ -98,9 +99,17 @@ final class StreamWindow {
         return Math.min(size, 1 + commandBytes / PLACE_BYTES);
     }
 
-    /** Takes places if they are free now. A caller that cannot wait may use the whole window. Any thread. */
-    boolean take(int needed, boolean mayWait) {
-        return places.take(needed, mayWait ? room : size);
+    /** Takes places if they are free now, in the room or in the whole window. Any thread. */
+    boolean take(int needed, boolean isWithinRoom) {
+        return places.take(needed, isWithinRoom ? room : size);
+    }
+
+    /**
+     * Returns whether a caller with this timeout is held to the room. One whose time is too short to see the room grow
+     * is held to it only once answers are late: a group that keeps up refuses no burst. Any thread.
+     */
+    boolean holdsToRoom(long itsTimeoutNs) {
+        return itsTimeoutNs >= LEAST_HORIZON_NS || reserveNs != 0;
     }
 
     /** Waits for places, while enough of the caller's time is left to complete the command. Any thread. */

@@ -95,6 +95,17 @@ class StreamAgentTest {
     }
 
     @Test
+    void aNewStreamTakesAWholeWindowFromACallerWithoutTime() {
+        final CommandStream<byte[], Long> stream = new StreamAgent<>(route, StreamAgent.WINDOW, 1)
+            .forCallers(Function.identity(), () -> {}, Runnable::run, () -> true);
+        for (int i = 0; i < StreamAgent.WINDOW; i++) {
+            assertFalse(stream.submitAsync(new byte[1], Duration.ZERO).isDone(), "command " + i);
+        }
+        assertEquals(new Rejected<Long>(Reason.OVERLOADED),
+            stream.submitAsync(new byte[1], Duration.ZERO).getNow(null));
+    }
+
+    @Test
     void aCommandThatIsLongerThanTheWindowGoesAlone() {
         assertFalse(agent.submit(new byte[100_000], FOREVER).isDone());
         assertEquals(new Rejected<Long>(Reason.OVERLOADED), agent.submit(new byte[0], FOREVER).getNow(null));

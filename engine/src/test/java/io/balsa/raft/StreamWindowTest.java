@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
@@ -145,6 +146,25 @@ class StreamWindowTest {
             taken++;
         }
         assertEquals(StreamAgent.WINDOW, taken);
+    }
+
+    @Test
+    void aShortTimeoutIsHeldToTheRoomOnlyAfterALateAnswer() {
+        final Model model = new Model(1, MS);
+        final StreamWindow window = model.windows.getFirst();
+        model.run(SECOND, 100);
+        assertEquals(List.of(false, true), List.of(window.holdsToRoom(10 * MS), window.holdsToRoom(SECOND)));
+        model.freeNs = model.nowNs + SECOND;
+        model.run(2 * SECOND, 100);
+        assertTrue(window.holdsToRoom(10 * MS));
+    }
+
+    @Test
+    void aCommandThatIsLongerThanTheRoomNeedsNoEmptyStream() {
+        final StreamWindow window = new StreamWindow(StreamAgent.WINDOW);
+        assertTrue(window.take(1, true));
+        assertTrue(window.take(window.placesFor(1 << 20), true));
+        assertFalse(window.take(1, true));
     }
 
     @Test
