@@ -19,10 +19,12 @@ import java.util.stream.LongStream;
 
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
+import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.Schedule;
@@ -144,6 +146,22 @@ class RepetitionsTest {
         stream.join().submit(new byte[] {'x'}, Duration.ofSeconds(10));
         run(5 * SECOND);
         assertEquals(List.of(1, 0, 0), members.stream().map(member -> member.submitted.size()).toList());
+    }
+
+    @Test
+    void aSessionThatASilentMemberMayCloseIsNotUsedAgain() {
+        final CompletableFuture<StreamAgent<String>> stream = agent.openStream(Codec.STRING, SECOND);
+        run(10 * MS);
+        stream.join().submit(new byte[] {'x'}, Duration.ofSeconds(10));
+        run(10 * MS);
+        unreachable.addAll(List.of(0, 2));
+        final ScriptedMember lagging = members.get(1);
+        lagging.leadership = new Leadership(0, 1, 1, "n:1", Levels.CLOSED_SESSIONS - 1);
+        lagging.opening = CompletableFuture.completedFuture(new SubmitOutcome.Applied<>(200, 78L));
+        run(3 * SECOND);
+        stream.join().submit(new byte[] {'y'}, Duration.ofSeconds(10));
+        run(3 * SECOND);
+        assertEquals(List.of(new CommandId(78, 2, 2)), lagging.submitted);
     }
 
     @Test
