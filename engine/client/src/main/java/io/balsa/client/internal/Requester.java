@@ -38,6 +38,8 @@ public final class Requester {
     private static final int SILENCES_BESIDE_STRANGERS = 30;
     /** A refusal for overload adds up to a quarter of an election timeout to the pause, which doubles so often. */
     private static final int MOST_DOUBLINGS = 3;
+    /** A batch has no timeout, and goes to one more member after so many election timeouts. */
+    private static final int TIMEOUTS_OF_A_BATCH = 20;
 
     private final KnownPorts ports;
     private final String group;
@@ -202,14 +204,25 @@ public final class Requester {
         }
 
         private void attempt(long nowNs) {
-            long heldNs = pausedUntilNs - nowNs;
-            for (int place = 0; place < owed.size(); place++) {
-                heldNs = Math.max(heldNs, owed.get(place).vouchedNs(nowNs));
-            }
+            final long heldNs = Math.max(pausedUntilNs - nowNs, trustedNs(nowNs));
             if (heldNs <= 0) {
                 failover.poll(nowNs).ifPresent(attempt -> send(attempt, nowNs));
             }
             timer.setAfter(Math.min(Math.max(heldNs, failover.dueNs() - nowNs), leftNs(nowNs)));
+        }
+
+        /**
+         * Returns how much longer the ports' word holds the next attempt back. A port vouches also while its state
+         * machine hangs, so one more member is asked when three quarters of the caller's time are over.
+         */
+        private long trustedNs(long nowNs) {
+            long vouchedNs = 0;
+            for (int place = 0; place < owed.size(); place++) {
+                vouchedNs = Math.max(vouchedNs, owed.get(place).vouchedNs(nowNs));
+            }
+            final long patienceNs = operation.equals(PortOperation.SUBMIT)
+                ? TIMEOUTS_OF_A_BATCH * ports.electionTimeoutNs() : timeoutNs - timeoutNs / 4;
+            return askedNs - startNs < patienceNs ? Math.min(vouchedNs, patienceNs - (nowNs - startNs)) : vouchedNs;
         }
 
         private long leftNs(long nowNs) {

@@ -216,6 +216,26 @@ class RepetitionsTest {
     }
 
     @Test
+    void aMemberWhoseMachineHangsIsLeftWithinTheCallersTime() {
+        leader.readsHang = true;
+        query(Reading.ANYWHERE, 2 * SECOND);
+        run(2 * SECOND);
+        assertEquals(1, answered);
+        assertEquals(List.of(0, 1), asked());
+    }
+
+    @Test
+    void aBatchLeavesAMemberWhoseMachineHangs() {
+        final CompletableFuture<StreamAgent<String>> stream = agent.openStream(Codec.STRING, SECOND);
+        run(10 * MS);
+        leader.commandsHang = true;
+        final CompletableFuture<SubmitOutcome<String>> outcome =
+            stream.join().submit(new byte[] {'x'}, Duration.ofSeconds(10));
+        run(21 * TIMEOUT_NS);
+        assertEquals(new SubmitOutcome.Applied<>(101, "x"), outcome.getNow(null));
+    }
+
+    @Test
     void aLostRequestAndALostAnswerAreRepeated() {
         requestsToLose = 1;
         answersToLose = 1;
