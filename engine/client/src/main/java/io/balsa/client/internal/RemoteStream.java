@@ -80,15 +80,16 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
         final CompletableFuture<Response> first =
             requester.askOnly(lastMember, PortOperation.CLOSE_STREAM, body, FIRST_CLOSE_NS);
         first.thenAccept(response -> {
-            final boolean isInDoubt = response.result().status() == Result.Status.ELSEWHERE;
-            final CompletableFuture<Response> last =
-                isInDoubt ? requester.ask(PortOperation.CLOSE_STREAM, body, Long.MAX_VALUE) : first;
+            final CompletableFuture<Response> last = response.result().status() == Result.Status.ELSEWHERE
+                ? requester.ask(PortOperation.CLOSE_STREAM, body, Long.MAX_VALUE) : first;
             last.thenAccept(answer -> outcome.complete(switch (answer.result().status()) {
                 case DONE -> new SubmitOutcome.Applied<>(answer.result().index(), session);
                 case ELSEWHERE -> new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.STOPPED);
                 // The first member may still close it, while one that lags knows too low a level.
-                case REFUSED, NOT_HERE, GONE -> isInDoubt ? new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT)
-                    : new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED);
+                case REFUSED -> answer.member().equals(response.member())
+                    ? new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED)
+                    : new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT);
+                case NOT_HERE, GONE -> new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED);
             }));
             ClientRunner.cancelling(last, outcome);
         });
