@@ -43,8 +43,9 @@
  * <p>While requests wait at a port, the client calls the roll there four times in an election timeout: one short
  * exchange tells the port which requests are still wanted, and the client which are under way. The client repeats none
  * of those while the member is in touch with a leader, for up to 100 election timeouts or 30 s. So a slow query runs
- * once. After one election timeout without such word the client asks the next member as well, and takes the first
- * answer. It keeps trying for as long as it is open.
+ * once. Since a state machine may hang, one more member is asked after three quarters of the caller's time, or after 20
+ * election timeouts for commands. After one election timeout without such word the client asks the next member as well,
+ * and takes the first answer. It keeps trying for as long as it is open.
  *
  * <p>A copy of a request joins its original while that is under way at the same port. The port drops the work that has
  * not begun when its caller cancels, times out or has another member's answer, and when the client has been silent for
