@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs all services of a group together under all the simulator's faults: streams at members and from remote clients,
  * remote queries, the feed, leases and priorities, changes of members and hand-overs. Every other seed keeps its state
- * on disk, two of eight are told the time, and in two of sixteen entries count in memory.
+ * on disk, two of eight are told the time, and in two of sixteen entries count in memory. Every fifth is overloaded,
+ * and half of those are told the time.
  *
  * <p>{@code -Dseed=N} plays one seed and tells its last events. {@code -Dseeds=N} plays that many, from
  * {@code -Dseeds.first=N} on.
@@ -57,14 +58,16 @@ class AllServicesSeedsTest {
     }
 
     private static Simulation<Long> simulationOf(long seed) {
-        final boolean isTimed = seed % 8 == 2 || seed % 8 == 3;
+        final boolean isOverloaded = seed % 5 == 0;
+        final boolean isTimed = seed % 8 == 2 || seed % 8 == 3 || (isOverloaded && seed % 8 >= 6);
         final Simulation<Long> all = Simulation.<Long>of(isTimed ? TimedRegisters::new : Registers::new, new Load())
             .withSessions(Codec.LONG).withReadings()
             .with(Feature.STREAMS, Feature.FEED, Feature.LEASES).withGroupSizes(1, 3, 3, 3, 3, 3, 3, 5)
             .withNewcomers(seed % 3 == 0 ? 2 : 1)
             .withDurability(seed % 16 < 2 ? Durability.MEMORY_QUORUM : Durability.FORCED)
             .withReplay(one -> "mvn -q -pl engine/client -am verify -Dtest=AllServicesSeedsTest -Dseed=" + one);
-        return seed % 2 == 0 ? all.with(Feature.STATE_ON_DISK) : all;
+        final Simulation<Long> loaded = isOverloaded ? all.with(Feature.OVERLOAD) : all;
+        return seed % 2 == 0 ? loaded.with(Feature.STATE_ON_DISK) : loaded;
     }
 
     @Test
@@ -108,6 +111,63 @@ class AllServicesSeedsTest {
         simulationOf(4_066_048).run(4_066_048);
     }
 
+    @Test
+    void aNewLeaderTakesCommandsBetweenSlowLooks() {
+        simulationOf(70).run(70);
+    }
+
+    @Test
+    void timersFireBetweenSlowLooks() {
+        simulationOf(510).run(510);
+    }
+
+    @Test
+    void theFeedDeliversBetweenSlowCalls() {
+        simulationOf(35).run(35);
+    }
+
+    @Test
+    void aQueueOfLooksLetsABurstOfCommandsPass() {
+        simulationOf(350).run(350);
+    }
+
+    @Test
+    void aRemoteQueryRunsOnce() {
+        simulationOf(15).run(15);
+    }
+
+    @Test
+    void noQueryBeginsForACallerThatHasLeft() {
+        simulationOf(20).run(20);
+        simulationOf(30).run(30);
+    }
+
+    @Test
+    void aRemoteStreamTakesOneEntryForEachCommand() {
+        simulationOf(680).run(680);
+    }
+
+    @Test
+    void commandsOfCallersThatHaveLeftAreShed() {
+        simulationOf(150).run(150);
+    }
+
+    @Test
+    void repliesStayWithinTheirBound() {
+        simulationOf(25).run(25);
+    }
+
+    @Test
+    void aClosedStreamLeavesNoSession() {
+        simulationOf(80).run(80);
+        simulationOf(130).run(130);
+    }
+
+    @Test
+    void anIdleStreamSurvives() {
+        simulationOf(5).run(5);
+    }
+
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */
     @Test
     @Tag("soak")
@@ -127,7 +187,8 @@ class AllServicesSeedsTest {
         assertEquals(Map.of(), failures, "seeds that broke");
         if (count >= 48) {
             for (final Milestone milestone : Milestone.values()) {
-                assertTrue(totals.get(milestone) >= count / 48, milestone + " is hardly exercised: " + totals);
+                final int least = count / (milestone.needsOverload() ? 500 : 48); // a run has few of the trials
+                assertTrue(totals.get(milestone) >= least, milestone + " is hardly exercised: " + totals);
             }
         }
     }
