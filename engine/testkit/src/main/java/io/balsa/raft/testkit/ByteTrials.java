@@ -36,7 +36,7 @@ final class ByteTrials<R> {
 
     /** The snapshot at the end is weighed as every other one is. */
     private void aStreamGetsAllItsLargeReplies(Calm<R> calm) {
-        overload.openStream(calm).ifPresent(stream -> {
+        overload.withEachStream(calm, stream -> {
             final List<Crowd.Command<R>> commands = submit(calm, stream, STREAMED);
             final long answered = commands.stream().filter(Crowd.Command::isApplied).count();
             calm.require(answered == commands.size(),
@@ -50,7 +50,7 @@ final class ByteTrials<R> {
     }
 
     private void aClosedStreamLeavesNoSession(Calm<R> calm) {
-        overload.openStream(calm).ifPresent(stream -> {
+        overload.withEachStream(calm, stream -> {
             final List<LogEntry> entries = crowd.entriesOf(submit(calm, stream, 2), calm.firstIndex());
             stream.close();
             calm.pass(2);
@@ -77,7 +77,7 @@ final class ByteTrials<R> {
     }
 
     private void anIdleStreamSurvives(Calm<R> calm) {
-        overload.openStream(calm).ifPresent(stream -> {
+        overload.withEachStream(calm, stream -> {
             if (submit(calm, stream, 1).stream().allMatch(Crowd.Command::isApplied)) {
                 for (int left = SESSIONS; left > 0; left--) {
                     calm.leader().process().ifPresent(process -> {

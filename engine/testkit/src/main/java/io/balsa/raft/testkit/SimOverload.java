@@ -3,7 +3,6 @@ package io.balsa.raft.testkit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -133,14 +132,15 @@ final class SimOverload<R> {
         }
     }
 
-    /** Opens a stream for a trial, at a member or from outside. */
-    Optional<SimStreams<R>.Client> openStream(Calm<R> calm) {
-        if (crowd.outside().isEmpty() || random.nextBoolean()) {
-            return Optional.of(streams.atMember(calm.anyMember(random)));
-        }
-        final List<SimStreams<R>.Client> opened = new ArrayList<>();
-        crowd.outside().orElseThrow().openStream(2 * calm.patienceNs(), opened::add);
-        calm.await("a remote client gets no stream", () -> !opened.isEmpty());
-        return opened.stream().findFirst();
+    /** Plays a trial with a stream at a member, and then with one from outside. */
+    void withEachStream(Calm<R> calm, Consumer<SimStreams<R>.Client> trial) {
+        trial.accept(streams.atMember(calm.anyMember(random)));
+        crowd.outside().ifPresent(client -> {
+            final List<SimStreams<R>.Client> opened = new ArrayList<>();
+            client.openStream(2 * calm.patienceNs(), opened::add);
+            if (calm.await("a remote client gets no stream", () -> !opened.isEmpty())) {
+                trial.accept(opened.getFirst());
+            }
+        });
     }
 }

@@ -46,7 +46,11 @@ final class WorkTrials<R> {
     }
 
     private void noQueryBeginsForACallerThatHasLeft(Calm<R> calm) {
-        final boolean cancels = random.nextBoolean();
+        leaveQueries(calm, true);
+        leaveQueries(calm, false);
+    }
+
+    private void leaveQueries(Calm<R> calm, boolean cancels) {
         final List<Crowd.Query> queries = ask(calm, cancels ? calm.patienceNs() : calm.timeoutNs());
         calm.pass(1);
         if (cancels) {
@@ -68,7 +72,7 @@ final class WorkTrials<R> {
     }
 
     private void aCommandTakesOneEntry(Calm<R> calm) {
-        overload.openStream(calm).ifPresent(stream -> {
+        overload.withEachStream(calm, stream -> {
             crowd.slowCommandsTo(calm.timeoutNs() / 6);
             final List<Crowd.Command<R>> commands = crowd.submit(stream, STREAMED, 2 * calm.patienceNs());
             if (calm.await("a stream of slow commands is not answered",
