@@ -16,6 +16,8 @@ final class ByteTrials<R> {
     private static final int STREAMED = 64;
     /** More than any table with tight limits holds. */
     private static final int SESSIONS = 10;
+    /** A stream counts as idle after a second, by a clock that may be slow. */
+    private static final long IDLE_NS = 1_200_000_000;
 
     private final SimWorld<R> world;
     private final Crowd<R> crowd;
@@ -79,6 +81,7 @@ final class ByteTrials<R> {
     private void anIdleStreamSurvives(Calm<R> calm) {
         overload.withEachStream(calm, stream -> {
             if (submit(calm, stream, 1).stream().allMatch(Crowd.Command::isApplied)) {
+                world.runUntil(world.schedule().now() + IDLE_NS);
                 for (int left = SESSIONS; left > 0; left--) {
                     calm.leader().process().ifPresent(process -> {
                         process.wake();
