@@ -106,6 +106,10 @@ final class SimPorts<R> {
     }
 
     private void carry(long cutUntilNs, Runnable arrival) {
+        if (healed && crowd.isPresent()) { // in order, as a link is: a batch that overtakes another is logged twice
+            world.schedule().after(timeoutNs / 200, arrival);
+            return;
+        }
         if (!healed && (world.schedule().now() < cutUntilNs || random.nextDouble() < trouble)) {
             return;
         }
