@@ -114,6 +114,7 @@ class AllServicesSeedsTest {
     @Test
     void aNewLeaderTakesCommandsBetweenSlowLooks() {
         simulationOf(70).run(70);
+        simulationOf(315).run(315);
     }
 
     @Test
@@ -134,6 +135,7 @@ class AllServicesSeedsTest {
     @Test
     void aRemoteQueryRunsOnce() {
         simulationOf(15).run(15);
+        simulationOf(95).run(95);
     }
 
     @Test

@@ -77,10 +77,12 @@ final class WorkTrials<R> {
             final List<Crowd.Command<R>> commands = crowd.submit(stream, STREAMED, 2 * calm.patienceNs());
             if (calm.await("a stream of slow commands is not answered",
                 () -> commands.stream().allMatch(command -> command.outcome().isDone())) && stream.isOpen()) {
-                final int entries = crowd.entriesOf(commands, calm.firstIndex()).size();
-                calm.require(entries <= commands.size(),
-                    "Work: " + commands.size() + " commands of " + stream + " took " + entries + " entries");
-                world.count(Milestone.COMMAND_LOGGED_ONCE, entries);
+                final List<LogEntry> entries = crowd.entriesOf(commands, calm.firstIndex());
+                calm.require(entries.size() <= commands.size(), "Work: " + commands.size() + " commands of " + stream
+                    + " took " + entries.size() + " entries; the first with a copy is at " + commands.stream()
+                        .map(command -> entries.stream().filter(command::isIn).map(LogEntry::index).toList())
+                        .filter(indexes -> indexes.size() > 1).findFirst().orElse(List.of()));
+                world.count(Milestone.COMMAND_LOGGED_ONCE, entries.size());
             }
             stream.close();
         });
