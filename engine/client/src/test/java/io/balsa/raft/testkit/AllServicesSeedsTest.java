@@ -150,6 +150,11 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    void aCommandThatCameBehindAGapIsLoggedAgain() {
+        simulationOf(815).run(815);
+    }
+
+    @Test
     void commandsOfCallersThatHaveLeftAreShed() {
         simulationOf(150).run(150);
     }

@@ -57,6 +57,12 @@ final class Crowd<R> {
                 && outcome.resultNow() instanceof SubmitOutcome.Applied;
         }
 
+        /** Whether this entry carries the command, behind the one at which it was applied. */
+        boolean isRepeatedIn(LogEntry entry) {
+            return isApplied() && outcome.resultNow() instanceof SubmitOutcome.Applied<R> applied
+                && applied.index() < entry.index() && isIn(entry);
+        }
+
         boolean isIn(LogEntry entry) {
             final byte[] all = entry.command();
             return entry.kind() == RaftLog.SESSION && all.length > bytes.length

@@ -78,10 +78,11 @@ final class WorkTrials<R> {
             if (calm.await("a stream of slow commands is not answered",
                 () -> commands.stream().allMatch(command -> command.outcome().isDone())) && stream.isOpen()) {
                 final List<LogEntry> entries = crowd.entriesOf(commands, calm.firstIndex());
-                calm.require(entries.size() <= commands.size(), "Work: " + commands.size() + " commands of " + stream
-                    + " took " + entries.size() + " entries; the first with a copy is at " + commands.stream()
-                        .map(command -> entries.stream().filter(command::isIn).map(LogEntry::index).toList())
-                        .filter(indexes -> indexes.size() > 1).findFirst().orElse(List.of()));
+                // An entry before the applied one came behind a gap, which a full queue at the leader may leave.
+                final long copies = entries.stream()
+                    .filter(entry -> commands.stream().anyMatch(command -> command.isRepeatedIn(entry))).count();
+                calm.require(copies == 0, "Work: " + commands.size() + " commands of " + stream + " took "
+                    + entries.size() + " entries, " + copies + " of them behind the one that was applied");
                 world.count(Milestone.COMMAND_LOGGED_ONCE, entries.size());
             }
             stream.close();
