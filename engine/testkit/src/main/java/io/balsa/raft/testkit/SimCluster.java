@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.checks.CommittedLog;
