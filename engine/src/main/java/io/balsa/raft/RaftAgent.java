@@ -18,10 +18,10 @@ import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.peer.ChangeFields;
 import io.balsa.raft.internal.session.Submission;
-import io.balsa.raft.internal.thread.VirtualStandby;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.VirtualStandby;
 import org.agrona.DirectBuffer;
 
 /**

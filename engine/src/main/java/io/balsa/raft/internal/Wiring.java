@@ -64,7 +64,7 @@ import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.internal.thread.OffLoop;
-import io.balsa.raft.internal.thread.VirtualStandby;
+import io.balsa.raft.internal.thread.VirtualLoop;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Levels;
@@ -76,6 +76,7 @@ import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.VirtualStandby;
 import io.balsa.raft.spi.VoteStore;
 
 /**
@@ -189,7 +190,7 @@ public final class Wiring<R> {
         // The state machine and its snapshots.
         offLoop = new OffLoop(offLoopExecutor);
         if (offLoopExecutor instanceof VirtualStandby standby) {
-            standby.watch(baton);
+            standby.watch(new VirtualLoop(baton));
         }
         snapshots = new Snapshots(onDisk.isPresent() ? config.withSnapshots(0, config.keepLogBytes()) : config, log,
             storage.snapshots(), offLoop.new Lane(), events);

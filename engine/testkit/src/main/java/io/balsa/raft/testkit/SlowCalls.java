@@ -2,8 +2,7 @@ package io.balsa.raft.testkit;
 
 import java.util.concurrent.Executor;
 
-import io.balsa.raft.internal.thread.Baton;
-import io.balsa.raft.internal.thread.VirtualStandby;
+import io.balsa.raft.spi.VirtualStandby;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
@@ -15,7 +14,7 @@ final class SlowCalls implements VirtualStandby {
     private final SimNode<?> node;
     private final Executor offLoop;
     private final Runnable wake;
-    private Baton baton;
+    private Loop loop;
     /** The length of the call that has lost the loop in this cycle, or 0. */
     private long takenNs;
 
@@ -32,9 +31,8 @@ final class SlowCalls implements VirtualStandby {
     }
 
     @Override
-    public void watch(Baton agents) {
-        baton = agents;
-        baton.watch();
+    public void watch(Loop agents) {
+        loop = agents;
     }
 
     /** The caller of a slow call reads the time of its return, which even a slow clock has reached by then. */
@@ -45,8 +43,7 @@ final class SlowCalls implements VirtualStandby {
 
     /** Makes the call that runs now last this long. */
     void spend(long ns) {
-        final long call = baton.call();
-        if (call == Baton.FREE || !baton.take(call)) {
+        if (!loop.take()) {
             throw new Violation("n" + node.id() + " calls its state machine where the loop cannot be taken");
         }
         takenNs = ns;
@@ -59,11 +56,9 @@ final class SlowCalls implements VirtualStandby {
         if (takenNs == 0) {
             return false;
         }
-        baton.pickUp(); // the call has returned already, so the baton goes through the steps to "away" once more
-        baton.enter();
-        baton.take(baton.call());
+        loop.holdResult();
         world.schedule().after(takenNs, () -> {
-            baton.leave();
+            loop.releaseResult();
             wake.run();
         });
         takenNs = 0;
