@@ -148,6 +148,7 @@ class RemoteTest {
     }
 
     @Test
+    @SuppressWarnings("try") // the early close is what is tested
     void aClientClosesFromACodecAndFromAnInterruptedThread() {
         try (BalsaClient brief = open(KEYS.get("submit"))) {
             final CommandStream<Add, Long> stream = brief.stream(COMMANDS, Codec.of(REPLIES::encode, bytes -> {
