@@ -236,7 +236,7 @@ public final class Wiring<R> {
         // What callers ask for.
         slots = new Slots(config.maxPending());
         callers = new Callers(slots, new CallMeters(clock));
-        backlog = new Backlog(config.members().size(), config.electionTimeout().toNanos());
+        backlog = new Backlog(() -> configurations.newest().voters().length, config.electionTimeout().toNanos());
         Startup.requirePeers(config, members, transport);
         reads = new Reads(core, configurations, links, outbox, callers,
             config.heartbeatInterval().toNanos(), config.electionTimeout().toNanos());

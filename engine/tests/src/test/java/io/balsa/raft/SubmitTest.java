@@ -73,7 +73,7 @@ class SubmitTest {
 
     /** Waits for the command, and returns the length of its header in the log. */
     private int headerBytes(CompletableFuture<SubmitOutcome<Long>> outcome) {
-        final long index = ((Applied<Long>) await(outcome)).index();
+        final long index = assertInstanceOf(Applied.class, await(outcome)).index();
         final int[] length = new int[1];
         group.log(1).read(index, index, (at, term, kind, buffer, offset, bytes) -> {
             length[0] = bytes;

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.call;
 
+import java.util.function.IntSupplier;
+
 /**
  * Measures how long an entry takes while the state machine lags behind the commits. From that follow how many entries
  * a member keeps in the log, and how long a new one would wait. Belongs to the loop.
@@ -16,8 +18,8 @@ public final class Backlog {
     private static final int MOST_WINDOW = 1 << 30;
     private static final int LAPS_IN_ELECTION_TIMEOUT = 4;
 
-    private final int members;
-    private final long shareNs;
+    private final IntSupplier voters;
+    private final long electionTimeoutNs;
     private final long lapNs;
     private long appliedIndex;
     private long caughtUpIndex;
@@ -25,13 +27,14 @@ public final class Backlog {
     private long lapStartNs;
     private long lastLapEntryNs;
     private long entryNs;
+    private int members = 1;
     private int window = FIRST_WINDOW;
     private boolean wasFull;
 
     /** Begins with a machine that keeps up. */
-    public Backlog(int members, long electionTimeoutNs) {
-        this.members = members;
-        shareNs = electionTimeoutNs / members;
+    public Backlog(IntSupplier voters, long electionTimeoutNs) {
+        this.voters = voters;
+        this.electionTimeoutNs = electionTimeoutNs;
         lapNs = electionTimeoutNs / LAPS_IN_ELECTION_TIMEOUT;
     }
 
@@ -73,7 +76,8 @@ public final class Backlog {
         entryNs = Math.min(lastLapEntryNs, lapEntryNs);
         lastLapEntryNs = lapEntryNs;
         if (entryNs > 0) {
-            window = Math.clamp(shareNs / entryNs, LEAST_WINDOW, MOST_WINDOW);
+            members = Math.max(1, voters.getAsInt());
+            window = Math.clamp(electionTimeoutNs / members / entryNs, LEAST_WINDOW, MOST_WINDOW);
         }
     }
 

@@ -18,6 +18,7 @@ final class PendingSubmissions {
     private final Long2ObjectHashMap<Submission<?>> named = new Long2ObjectHashMap<>();
     private Submission<?>[] buckets = new Submission<?>[FIRST_BUCKETS];
     private int size;
+    private int sent;
     private Submission<?> first;
     private Submission<?> last;
 
@@ -25,8 +26,16 @@ final class PendingSubmissions {
         return first == null;
     }
 
-    int size() {
-        return size;
+    /** Returns how many have their whole entry on its way. */
+    int sent() {
+        return sent;
+    }
+
+    void countAsSent(Submission<?> submission, boolean isSent) {
+        if (submission.isCountedAsSent != isSent) {
+            submission.isCountedAsSent = isSent;
+            sent += isSent ? 1 : -1;
+        }
     }
 
     boolean hasNamed() {
@@ -116,6 +125,7 @@ final class PendingSubmissions {
             takeFromNamed(submission);
         }
         size--;
+        countAsSent(submission, false);
         if (submission.earlier == null) {
             first = submission.later;
         } else {

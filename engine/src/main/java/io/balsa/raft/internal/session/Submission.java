@@ -46,6 +46,8 @@ public final class Submission<T> {
     int entryStart;
     /** How much of the entry the present attempt has sent. */
     int sentBytes;
+    /** Whether {@link PendingSubmissions} counts it as on its way. */
+    boolean isCountedAsSent;
     /** {@link LeaderRoute#forwardedBytes} after the last of them. */
     long routeBytes;
     /** When the entry was last known to be on its way to the leader. */

@@ -127,7 +127,9 @@ public final class Submissions {
         final Leadership known = leadership.get();
         if (ownSession != NO_SESSION && known.level() >= Levels.CLOSED_SESSIONS && known.hasLeader()
             && !known.leads()) {
-            attempt(Submission.ofClose(ownSession, ChronoUnit.FOREVER.getDuration()));
+            final Submission<Long> close = Submission.ofClose(ownSession, ChronoUnit.FOREVER.getDuration());
+            close.isOfStream = true; // it has not passed the queue
+            admit(close, cycleNs);
             ownSession = NO_SESSION;
             doWork(cycleNs); // this may be the last cycle
         }
@@ -184,7 +186,7 @@ public final class Submissions {
     }
 
     private int sentCount() {
-        return pending.size() - unsent.size() + abandoned;
+        return pending.sent() + abandoned;
     }
 
     private void noteHoldingBack(boolean holdsBack) {
@@ -292,12 +294,16 @@ public final class Submissions {
 
     private void schedule(Submission<?> submission) {
         submission.sentBytes = 0;
+        pending.countAsSent(submission, false);
         submission.backlogIndex = Long.MAX_VALUE;
         unsent.add(submission);
     }
 
     /** Returns false when the rest of the entry has to wait for room. */
     private boolean send(Submission<?> submission, long nowNs) {
+        if (nowNs - submission.takenNs > submission.timeoutNs) { // the next heartbeat removes it
+            submission.abandon(obstacle(submission), SubmitOutcome.Cause.TIMEOUT);
+        }
         if (!submission.claimForSending()) {
             return true;
         }
@@ -308,6 +314,7 @@ public final class Submissions {
             return false;
         }
         submission.copies++;
+        pending.countAsSent(submission, true);
         if (submission.isNamed()) { // this entry may answer its copies, so none can be rejected any more
             for (Submission<?> copy = pending.get(submission.id); copy != null; copy = copy.nextCopy) {
                 copy.claimForSending();
@@ -326,7 +333,9 @@ public final class Submissions {
                 refusal = new Refusal(leaderId, (int) submission.bytes() - SessionEntry.COMMAND_HEADER, cycleNs);
             }
             // Another copy may be in a log, and a network may have made one.
-            finish(submission, isOwnLog && submission.copies == 1
+            final boolean isOnly = submission.copies == 1
+                && !(submission.isNamed() && pending.get(submission.id) != null);
+            finish(submission, isOwnLog && isOnly
                 ? new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED)
                 : new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT));
         }

@@ -11,7 +11,8 @@ class BacklogTest {
     private static final long MS = 1_000_000;
     private static final long FAR = 1_000_000;
 
-    private final Backlog backlog = new Backlog(3, 300 * MS);
+    private int voters = 3;
+    private final Backlog backlog = new Backlog(() -> voters, 300 * MS);
     private long nowNs;
     private long applied;
 
@@ -32,6 +33,15 @@ class BacklogTest {
         lags(150, MS);
         assertTrue(backlog.hasRoom(99));
         assertFalse(backlog.hasRoom(100));
+    }
+
+    @Test
+    void theShareFollowsAChangeOfMembers() {
+        lags(150, MS);
+        voters = 5;
+        lags(75, MS);
+        assertTrue(backlog.hasRoom(59));
+        assertFalse(backlog.hasRoom(60));
     }
 
     @Test
