@@ -347,7 +347,8 @@ public final class Requester {
                     " is still at work on it: it is overloaded, or the request is slow; allow more time");
             } else if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
-                    + " answered" + within + "; check that members serve there, and that they know this client's key"));
+                    + " answered" + within + "; check that members serve there, that they know this client's key, and"
+                    + " that they have room for one more client"));
             } else if (refusal.result().status() != Result.Status.ELSEWHERE) {
                 finish(refusal.member(), refusal.result());
             } else {

@@ -63,7 +63,8 @@ public record Result(Status status, long index, byte[] body) {
 
     /** Returns the refusal of a member whose group has the client's name for it, and another id than the pinned one. */
     static Result ofOtherCluster(String group, long found, long pinned) {
-        return notHere("group " + group + " has cluster id " + found + ", and this client began with " + pinned
+        return notHere("group " + group + " has cluster id " + Long.toHexString(found)
+            + ", and this client began with " + Long.toHexString(pinned)
             + ": it was restored or founded again; read its state, and open a new client");
     }
 
