@@ -112,8 +112,8 @@ public final class BalsaNode {
 
     /**
      * Names the group, equally on all members: members of two groups refuse each other's messages and directories.
-     * By default the group is the one that the directory was formatted for, and {@code "balsa"} for a new directory.
-     * Remote clients ask for the name. The member's threads and log lines begin with it, as in {@code orders-0-loop}.
+     * Without this call a directory keeps its cluster id, and the name is {@code "balsa"}. Remote clients ask for the
+     * name, so give it at each start. The member's threads and log lines begin with it, as in {@code orders-0-loop}.
      * The cluster id follows from the name, unless {@link #clusterId(long)} gives another.
      */
     public BalsaNode cluster(String name) {
