@@ -255,6 +255,8 @@ class SubmitTest {
     @Test
     void aFollowersBurstIsAppendedInOneCycle() {
         startAtLevel2();
+        Stream.generate(() -> group.agent(2).openSession(LONG)).limit(200).toList()
+            .forEach(outcome -> await(outcome).orElseThrow()); // the first burst widens the member's window
         final long before = group.log(1).lastIndex();
         final List<CompletableFuture<SubmitOutcome<Long>>> burst =
             Stream.generate(() -> group.agent(2).openSession(LONG)).limit(200).toList();

@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
 public final class Backlog {
     /** A caller is refused where the wait would exceed one in so many parts of its timeout. The rest is the margin. */
     private static final int PARTS_OF_TIMEOUT = 2;
-    private static final int FIRST_WINDOW = 1024;
+    private static final int FIRST_WINDOW = 128;
     /** One command runs while the next is committed. */
     private static final int LEAST_WINDOW = 2;
     private static final int MOST_WINDOW = 1 << 30;

@@ -36,6 +36,14 @@ class BacklogTest {
     }
 
     @Test
+    void aFirstBurstEntersTheLogInSteps() {
+        assertTrue(backlog.hasRoom(127));
+        assertFalse(backlog.hasRoom(128));
+        catchesUp(128);
+        assertTrue(backlog.hasRoom(255));
+    }
+
+    @Test
     void theShareFollowsAChangeOfMembers() {
         lags(150, MS);
         voters = 5;
