@@ -190,4 +190,33 @@ class PassOverTest {
             assertEquals(new Outcome.Committed<>(first + 3, first + 3), node.propose(UNREADABLE, PATIENCE));
         }
     }
+
+    @Test
+    void aRowOfEntriesIsPassedOverAndCommitsAreStillTimed() {
+        final long first = 40;
+        final long last = 59;
+        final BalsaNode member = member().passOver(last + 1, 2);
+        for (long index = last; index >= first; index--) {
+            member.passOver(index, 1);
+        }
+        final StateMachine<Long> echo = (index, term, command, offset, length) -> index;
+        try (RaftNode<Long> node = member.start(echo)) {
+            long index = 0;
+            while (index < first - 1) {
+                index = assertInstanceOf(Outcome.Committed.class, node.propose(UNREADABLE, PATIENCE)).index();
+            }
+            for (; index < last; index++) {
+                assertInstanceOf(Outcome.Indeterminate.class, node.propose(UNREADABLE, PATIENCE));
+            }
+            final long timed = timedCommits(node);
+            for (; index < last + 10; index++) {
+                assertEquals(new Outcome.Committed<>(index + 1, index + 1), node.propose(UNREADABLE, PATIENCE));
+            }
+            assertTrue(timedCommits(node) > timed, "no commit was timed after the entries that were passed over");
+        }
+    }
+
+    private static long timedCommits(RaftNode<?> node) {
+        return node.metrics().stages().get("total").count();
+    }
 }

@@ -9,12 +9,18 @@ final class PassedOver {
     static final PassedOver NONE = new PassedOver(Set.of());
 
     private final EntryId[] named;
+    /** A pipelined caller may have left a thousand such entries, and later entries must not pay for their names. */
+    private final long lastIndex;
 
     PassedOver(Set<EntryId> entries) {
         named = entries.toArray(EntryId[]::new);
+        lastIndex = entries.stream().mapToLong(EntryId::index).max().orElse(0);
     }
 
     boolean contains(long index, long term) {
+        if (index > lastIndex) {
+            return false;
+        }
         for (final EntryId entry : named) {
             if (entry.index() == index && entry.term() == term) {
                 return true;

@@ -301,6 +301,9 @@ public class Proposals<R> {
         if (head != tail && pendingIndex[(int) head & mask] == index) {
             callers.indeterminate(pendingSlot[(int) head++ & mask], Outcome.Cause.TIMEOUT);
         }
+        if (stages.follows(index)) {
+            stages.end();
+        }
     }
 
     /** What was under way may still be committed by the next leader: this node cannot tell. */
