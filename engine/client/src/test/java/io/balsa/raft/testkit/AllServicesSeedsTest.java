@@ -113,40 +113,37 @@ class AllServicesSeedsTest {
 
     @Test
     void aNewLeaderTakesCommandsBetweenSlowLooks() {
-        simulationOf(70).run(70);
-        simulationOf(315).run(315);
+        assertReached(Milestone.TURN_OF_NEW_LEADER, 70, 315);
     }
 
     @Test
     void timersFireBetweenSlowLooks() {
-        simulationOf(510).run(510);
+        assertReached(Milestone.TURN_OF_TIMER, 510);
     }
 
     @Test
     void theFeedDeliversBetweenSlowCalls() {
-        simulationOf(35).run(35);
+        assertReached(Milestone.TURN_OF_FEED, 35);
     }
 
     @Test
     void aQueueOfLooksLetsABurstOfCommandsPass() {
-        simulationOf(350).run(350);
+        assertReached(Milestone.TURN_OF_COMMANDS, 350);
     }
 
     @Test
     void aRemoteQueryRunsOnce() {
-        simulationOf(15).run(15);
-        simulationOf(95).run(95);
+        assertReached(Milestone.QUERY_RUN_ONCE, 15, 95);
     }
 
     @Test
     void noQueryBeginsForACallerThatHasLeft() {
-        simulationOf(20).run(20);
-        simulationOf(30).run(30);
+        assertReached(Milestone.QUERY_SHED, 20, 30);
     }
 
     @Test
     void aRemoteStreamTakesOneEntryForEachCommand() {
-        simulationOf(680).run(680);
+        assertReached(Milestone.COMMAND_LOGGED_ONCE, 680);
     }
 
     @Test
@@ -156,23 +153,22 @@ class AllServicesSeedsTest {
 
     @Test
     void commandsOfCallersThatHaveLeftAreShed() {
-        simulationOf(150).run(150);
+        assertReached(Milestone.COMMAND_SHED, 150);
     }
 
     @Test
     void repliesStayWithinTheirBound() {
-        simulationOf(25).run(25);
+        assertReached(Milestone.REPLY_BYTES_WEIGHED, 25);
     }
 
     @Test
     void aClosedStreamLeavesNoSession() {
-        simulationOf(80).run(80);
-        simulationOf(130).run(130);
+        assertReached(Milestone.SESSION_GIVEN_BACK, 80, 130);
     }
 
     @Test
     void anIdleStreamSurvives() {
-        simulationOf(5).run(5);
+        assertReached(Milestone.IDLE_STREAM_RENEWED, 5);
     }
 
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=AllServicesSeedsTest -Dseeds=100000}. */
@@ -180,6 +176,17 @@ class AllServicesSeedsTest {
     @Tag("soak")
     void soak() throws InterruptedException {
         play(1_000_000, 1_000);
+    }
+
+    /** A seed whose course has changed may miss its trial, and would then pass without checking anything. */
+    private static void assertReached(Milestone milestone, long... seeds) {
+        long reached = 0;
+        for (final long seed : seeds) {
+            final SimCluster<Long> cluster = new SimCluster<>(simulationOf(seed), seed, false);
+            cluster.run();
+            reached += cluster.world().counted(milestone);
+        }
+        assertTrue(reached > 0, "no seed of this test reaches " + milestone + " any more; name one that does");
     }
 
     /** Goes on after a failure, so that a long run names several seeds. */

@@ -39,7 +39,7 @@ final class ByteTrials<R> {
     /** The snapshot at the end is weighed as every other one is. */
     private void aStreamGetsAllItsLargeReplies(Calm<R> calm) {
         overload.withEachStream(calm, stream -> {
-            final List<Crowd.Command<R>> commands = submit(calm, stream, STREAMED);
+            final List<Crowd.Command<R>> commands = overload.submitAll(calm, stream, STREAMED);
             final long answered = commands.stream().filter(Crowd.Command::isApplied).count();
             calm.require(answered == commands.size(),
                 "Bytes: " + stream + " got " + answered + " of " + commands.size() + " replies");
@@ -53,7 +53,7 @@ final class ByteTrials<R> {
 
     private void aClosedStreamLeavesNoSession(Calm<R> calm) {
         overload.withEachStream(calm, stream -> {
-            final List<LogEntry> entries = crowd.entriesOf(submit(calm, stream, 2), calm.firstIndex());
+            final List<LogEntry> entries = crowd.entriesOf(overload.submitAll(calm, stream, 2), calm.firstIndex());
             stream.close();
             calm.pass(2);
             if (entries.isEmpty() || !calm.leader().isUp()) {
@@ -80,7 +80,7 @@ final class ByteTrials<R> {
 
     private void anIdleStreamSurvives(Calm<R> calm) {
         overload.withEachStream(calm, stream -> {
-            if (submit(calm, stream, 1).stream().allMatch(Crowd.Command::isApplied)) {
+            if (overload.submitAll(calm, stream, 1).stream().anyMatch(Crowd.Command::isApplied)) {
                 world.runUntil(world.schedule().now() + IDLE_NS);
                 for (int left = SESSIONS; left > 0; left--) {
                     calm.leader().process().ifPresent(process -> {
@@ -89,17 +89,12 @@ final class ByteTrials<R> {
                             process.agent().openSession(Duration.ofNanos(calm.patienceNs() / 2))::isDone);
                     });
                 }
-                calm.require(submit(calm, stream, 1).stream().allMatch(Crowd.Command::isApplied),
+                final List<Crowd.Command<R>> next = overload.submitAll(calm, stream, 1);
+                calm.require(stream.isOpen() && next.stream().allMatch(Crowd.Command::isApplied),
                     "Bytes: " + stream + " was idle while other sessions were opened, and takes no more commands");
                 world.count(Milestone.IDLE_STREAM_RENEWED, 1);
             }
             stream.close();
         });
-    }
-
-    private List<Crowd.Command<R>> submit(Calm<R> calm, SimStreams<R>.Client stream, int count) {
-        final List<Crowd.Command<R>> commands = crowd.submit(stream, count, 2 * calm.patienceNs());
-        calm.await(stream + " is not answered", () -> commands.stream().allMatch(one -> one.outcome().isDone()));
-        return commands;
     }
 }

@@ -132,6 +132,24 @@ final class SimOverload<R> {
         }
     }
 
+    /**
+     * Submits so many commands, and waits for their outcomes. A stream takes only a few at once, so they go in waves.
+     *
+     * @return fewer once the stream has ended, and none once the members have changed
+     */
+    List<Crowd.Command<R>> submitAll(Calm<R> calm, SimStreams<R>.Client stream, int count) {
+        final List<Crowd.Command<R>> all = new ArrayList<>();
+        for (int waves = count; waves > 0 && all.size() < count && stream.isOpen(); waves--) {
+            final List<Crowd.Command<R>> wave = crowd.submit(stream, count - all.size(), 2 * calm.patienceNs());
+            if (!calm.await(stream + " is not answered",
+                () -> wave.stream().allMatch(command -> command.outcome().isDone()))) {
+                return List.of();
+            }
+            all.addAll(wave);
+        }
+        return all;
+    }
+
     /** Plays a trial with a stream at a member, and then with one from outside. */
     void withEachStream(Calm<R> calm, Consumer<SimStreams<R>.Client> trial) {
         trial.accept(streams.atMember(calm.anyMember(random)));

@@ -75,7 +75,9 @@ final class TurnTrials<R> {
         final CompletableFuture<Feed<byte[]>> feed = process.agent()
             .feed(Feed.Position.after(calm.firstIndex()), 1 << 20, Duration.ofNanos(2 * calm.patienceNs()));
         if (calm.await("slow calls follow each other, and the feed of n" + node.id() + " delivers nothing",
-            feed::isDone)) {
+            feed::isDone) && !feed.isCompletedExceptionally() && feed.resultNow() instanceof Feed.Batch<byte[]> batch) {
+            calm.require(batch.next().index() > calm.firstIndex(),
+                "Progress: slow calls follow each other, and the feed of n" + node.id() + " answers without moving");
             world.count(Milestone.TURN_OF_FEED, 1);
         }
     }
@@ -94,7 +96,7 @@ final class TurnTrials<R> {
         if (calm.await("slow looks follow each other, and a burst is not applied", last.outcome()::isDone)) {
             calm.require(overtaking[0] <= BURST / 2, "Progress: " + overtaking[0] + " slow looks began before a burst"
                 + " of " + BURST + " quick commands, which were committed, was applied");
-            world.count(Milestone.TURN_OF_COMMANDS, 1);
+            world.count(Milestone.TURN_OF_COMMANDS, last.isApplied() ? 1 : 0);
         }
     }
 
@@ -104,7 +106,8 @@ final class TurnTrials<R> {
         calm.pass(2);
         final Crowd.Query look = crowd.look(node.process().orElseThrow(), drawCallNs(calm), () -> {});
         if (calm.await("slow commands follow each other, and a look does not run", look.outcome()::isDone)) {
-            world.count(Milestone.TURN_OF_LOOK, 1);
+            calm.require(look.runs() == 1, "Progress: slow commands follow each other, and a look is refused");
+            world.count(Milestone.TURN_OF_LOOK, look.runs());
         }
     }
 

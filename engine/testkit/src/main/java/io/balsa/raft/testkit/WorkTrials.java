@@ -39,8 +39,9 @@ final class WorkTrials<R> {
         if (!queries.isEmpty() && calm.await("a queue of remote queries is not answered",
             () -> queries.stream().allMatch(query -> query.outcome().isDone()))) {
             calm.pass(2);
-            final int runs = queries.stream().mapToInt(Crowd.Query::runs).sum();
-            calm.require(runs == QUERIES, "Work: " + QUERIES + " remote queries were run " + runs + " times");
+            final List<Integer> runs = queries.stream().map(Crowd.Query::runs).toList();
+            calm.require(runs.stream().allMatch(count -> count == 1),
+                "Work: " + QUERIES + " remote queries were run " + runs + " times");
             world.count(Milestone.QUERY_RUN_ONCE, QUERIES);
         }
     }
@@ -74,9 +75,8 @@ final class WorkTrials<R> {
     private void aCommandTakesOneEntry(Calm<R> calm) {
         overload.withEachStream(calm, stream -> {
             crowd.slowCommandsTo(calm.timeoutNs() / 6);
-            final List<Crowd.Command<R>> commands = crowd.submit(stream, STREAMED, 2 * calm.patienceNs());
-            if (calm.await("a stream of slow commands is not answered",
-                () -> commands.stream().allMatch(command -> command.outcome().isDone())) && stream.isOpen()) {
+            final List<Crowd.Command<R>> commands = overload.submitAll(calm, stream, STREAMED);
+            if (stream.isOpen()) {
                 final List<LogEntry> entries = crowd.entriesOf(commands, calm.firstIndex());
                 // An entry before the applied one came behind a gap, which a full queue at the leader may leave.
                 final long copies = entries.stream()
