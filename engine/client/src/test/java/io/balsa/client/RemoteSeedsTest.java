@@ -23,6 +23,11 @@ class RemoteSeedsTest {
     }
 
     @Test
+    void aStreamWaitsForTheFirstCommitOfANewLeader() {
+        remote().run(10);
+    }
+
+    @Test
     @Tag("slow")
     void alsoWithLeases() throws InterruptedException {
         Seeds.playOrReplay(remote().withReadings().with(Feature.LEASES), 10);

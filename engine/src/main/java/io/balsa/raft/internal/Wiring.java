@@ -309,8 +309,10 @@ public final class Wiring<R> {
             config.electionTimeout().toNanos());
     }
 
+    /** A new leader knows the commit index only once it has committed an entry of its term. */
     private boolean isCaughtUp() {
-        return core.commitIndex() >= inbox.meters().leaderCommitIndex().orElse(Long.MAX_VALUE);
+        return core.commitIndex() >= inbox.meters().leaderCommitIndex().orElse(Long.MAX_VALUE)
+            && (!config.noOpPerTerm() || core.termAt(core.commitIndex()) == core.currentTerm());
     }
 
     /** Names the receiver of events, before the first cycle. It is called on the loop. */
