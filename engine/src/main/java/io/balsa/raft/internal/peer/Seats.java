@@ -1,7 +1,5 @@
 package io.balsa.raft.internal.peer;
 
-import java.util.Arrays;
-
 import io.balsa.raft.core.Belonging;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Configurations;
@@ -102,7 +100,7 @@ public final class Seats implements Rows.Table {
         trustedStore[row] = Links.UNKNOWN;
         askedNs[row] = 0;
         askedInTerm[row] = 0;
-        Arrays.fill(formerStores[row], Links.UNKNOWN);
+        formerStores[row] = new long[FORMER_STORES]; // all Links.UNKNOWN
         hasReturned[row] = false;
     }
 
