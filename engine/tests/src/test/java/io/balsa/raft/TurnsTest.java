@@ -246,6 +246,7 @@ class TurnsTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the looks count themselves
     void afterASlowCommandLooksRunForAsLong() {
         start(1, 128);
         locks.get(1).inApply = () -> away(1, 50);

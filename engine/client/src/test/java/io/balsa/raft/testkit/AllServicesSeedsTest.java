@@ -152,6 +152,11 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    void aMemberThatHoldsCommandsBackWakesForAWiderWindow() {
+        simulationOf(690).run(690);
+    }
+
+    @Test
     void commandsOfCallersThatHaveLeftAreShed() {
         assertReached(Milestone.COMMAND_SHED, 150);
     }

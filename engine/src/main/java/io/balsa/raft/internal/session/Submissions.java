@@ -356,7 +356,8 @@ public final class Submissions {
         if (unsent.isEmpty() && !route.hasGathered()) {
             return Long.MAX_VALUE;
         }
-        return route.isDelivering() ? nowNs + route.roundTripNs() / 4 : nowNs;
+        // The backlog may widen its window in any cycle.
+        return route.isDelivering() && !isHoldingBack ? nowNs + route.roundTripNs() / 4 : nowNs;
     }
 
     /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
