@@ -147,7 +147,8 @@
     <data name="snapshotFailure" id="33" type="varDataEncoding"/>
     <data name="mismatch" id="34" type="varDataEncoding"/>
     <data name="failure" id="35" type="varDataEncoding"/>
-    <data name="members" id="36" type="varDataEncoding" description="Membership.encode"/>
+    <data name="members" id="36" type="varDataEncoding" description="Membership.encode, at level 5 at most"/>
+    <!-- Above level 5 one more data field follows, with the true level: SentMembers.later. -->
   </sbe:message>
   <sbe:message name="LeaderSurvey" id="31" description="What a confirmed leader knows">
     <field name="membersIndex" id="1" type="int64" description="With term and turn, a ChangeFence"/>
@@ -167,6 +168,7 @@
     <field name="index" id="1" type="int64"/>
     <field name="verdict" id="2" type="uint8" description="0 pending, 1 done, 2 refused, 3 undecided, 4 failed"/>
     <data name="data" id="3" type="varDataEncoding" description="If done, members or a BackupOffer; else one line"/>
+    <!-- Members are followed by their true level, as in a MemberStatus. -->
   </sbe:message>
   <sbe:message name="WantedChange" id="34">
     <field name="member" id="1" type="int32"/>

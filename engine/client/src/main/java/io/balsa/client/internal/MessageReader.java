@@ -68,6 +68,11 @@ public final class MessageReader {
         return Arrays.copyOfRange(bytes, from, position);
     }
 
+    /** As {@link #data}, and no bytes where the message has ended. */
+    public byte[] optionalData() {
+        return position == bytes.length ? new byte[0] : data();
+    }
+
     /** Returns the next field of variable length as a text. */
     public String text(int mostBytes) {
         final byte[] text = data();

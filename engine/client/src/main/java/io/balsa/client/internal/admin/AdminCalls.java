@@ -71,7 +71,7 @@ public final class AdminCalls {
             while (true) {
                 final JobAnswer answer = job(errand, leader, AdminOperations.CHANGE, fence, 0, wanted);
                 if (answer.verdict() == Verdict.DONE) {
-                    return new ChangeOutcome.Done(answer.index(), Fields.members(answer.data()));
+                    return answer.change();
                 }
                 final ChangeOutcome.Refused refusal = new ChangeOutcome.Refused(answer.why());
                 final boolean isRefused = answer.verdict() == Verdict.REFUSED;

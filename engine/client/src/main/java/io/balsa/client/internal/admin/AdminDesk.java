@@ -90,7 +90,7 @@ public final class AdminDesk {
 
     private CompletableFuture<JobAnswer> change(JobRequest request) {
         return member.change(WantedChange.decode(request.change()), request.fence()).thenApply(end -> switch (end) {
-            case ChangeOutcome.Done done -> JobAnswer.done(done.index(), done.members().encode());
+            case ChangeOutcome.Done done -> JobAnswer.changed(done);
             case ChangeOutcome.Refused refused -> JobAnswer.because(Verdict.REFUSED, refused.reason());
             case ChangeOutcome.NotLeader elsewhere -> NOT_LEADING; // it may have begun the change before a restart
             case ChangeOutcome.Unknown unknown -> NOT_LEADING;

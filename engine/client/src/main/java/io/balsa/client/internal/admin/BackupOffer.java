@@ -12,7 +12,10 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Announces a snapshot that a member holds open for a client. */
+/**
+ * Announces a snapshot that a member holds open for a client. It has the true level, unlike {@link SentMembers}: the
+ * client writes that level into the file, where a lower one would let an older version restore what it cannot read.
+ */
 record BackupOffer(long clusterId, Snapshot snapshot, Membership.Entry members) {
     static BackupOffer of(OpenSnapshot open) {
         return new BackupOffer(open.clusterId(), open.snapshot(), open.members());

@@ -1,7 +1,9 @@
 package io.balsa.client.internal.admin;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -21,6 +23,13 @@ final class Fields {
     /** Returns the message that an encoder has written, up to its limit. */
     static byte[] finish(DirectBuffer buffer, int limit) {
         return Arrays.copyOf(buffer.byteArray(), limit);
+    }
+
+    /** As {@link #finish(DirectBuffer, int)}, with a last field that is left out where it is empty. */
+    static byte[] finish(DirectBuffer buffer, int limit, byte[] last) {
+        return last.length == 0 ? finish(buffer, limit)
+            : ByteBuffer.allocate(limit + MessageReader.DATA_HEADER + last.length).order(LITTLE_ENDIAN)
+                .put(buffer.byteArray(), 0, limit).putInt(last.length).put(last).array();
     }
 
     static short flag(boolean value) {

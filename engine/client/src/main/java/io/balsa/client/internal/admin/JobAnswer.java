@@ -9,14 +9,16 @@ import io.balsa.client.wire.JobAnswerDecoder;
 import io.balsa.client.wire.JobAnswerEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;
 import io.balsa.client.wire.MessageHeaderEncoder;
+import io.balsa.raft.ChangeOutcome;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Says how a job stands.
  *
- * @param data the operation's reply if it is done, else one line that says why it is not
+ * @param data  the operation's reply if it is done, else one line that says why it is not
+ * @param later {@link SentMembers#later} where the reply is a membership, else empty
  */
-record JobAnswer(Verdict verdict, long index, byte[] data) {
+record JobAnswer(Verdict verdict, long index, byte[] data, byte[] later) {
     static final JobAnswer PENDING = because(Verdict.PENDING, "it is still under way");
 
     private static final Verdict[] VERDICTS = Verdict.values();
@@ -32,6 +34,15 @@ record JobAnswer(Verdict verdict, long index, byte[] data) {
         FAILED
     }
 
+    JobAnswer(Verdict verdict, long index, byte[] data) {
+        this(verdict, index, data, Fields.NONE);
+    }
+
+    static JobAnswer changed(ChangeOutcome.Done done) {
+        final SentMembers sent = SentMembers.of(done.members());
+        return new JobAnswer(Verdict.DONE, done.index(), sent.members(), sent.later());
+    }
+
     static JobAnswer done(long index, byte[] data) {
         return new JobAnswer(Verdict.DONE, index, data);
     }
@@ -45,6 +56,11 @@ record JobAnswer(Verdict verdict, long index, byte[] data) {
             : because(Verdict.FAILED, String.valueOf(thrown.getMessage()));
     }
 
+    /** Reads the answer of {@link #changed}. */
+    ChangeOutcome.Done change() {
+        return new ChangeOutcome.Done(index, new SentMembers(data, later).membership());
+    }
+
     String why() {
         return new String(data, UTF_8);
     }
@@ -54,7 +70,7 @@ record JobAnswer(Verdict verdict, long index, byte[] data) {
         final JobAnswerEncoder out = new JobAnswerEncoder()
             .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
             .index(index).verdict((short) verdict.ordinal()).putData(data, 0, data.length);
-        return Fields.finish(out.buffer(), out.limit());
+        return Fields.finish(out.buffer(), out.limit(), later);
     }
 
     static JobAnswer decode(byte[] bytes) {
@@ -62,6 +78,6 @@ record JobAnswer(Verdict verdict, long index, byte[] data) {
         final JobAnswerDecoder fields =
             new JobAnswerDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
         MessageReader.require(fields.verdict() < VERDICTS.length, "verdict");
-        return new JobAnswer(VERDICTS[fields.verdict()], fields.index(), in.data());
+        return new JobAnswer(VERDICTS[fields.verdict()], fields.index(), in.data(), in.optionalData());
     }
 }

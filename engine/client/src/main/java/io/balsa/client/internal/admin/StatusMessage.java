@@ -63,8 +63,9 @@ final class StatusMessage {
         put(out::putSnapshotFailure, utf8(snapshots.failure().orElse("")));
         put(out::putMismatch, utf8(check.mismatch().orElse("")));
         put(out::putFailure, utf8(status.failure().orElse("")));
-        put(out::putMembers, status.members().membership().encode());
-        return Fields.finish(out.buffer(), out.limit());
+        final SentMembers members = SentMembers.of(status.members().membership());
+        put(out::putMembers, members.members());
+        return Fields.finish(out.buffer(), out.limit(), members.later());
     }
 
     /** A setter of the generated encoder. */
@@ -95,7 +96,8 @@ final class StatusMessage {
             fields.durableIndex(), fields.commitIndex(), fields.appliedIndex(), fields.voter() != 0, fields.clusterId(),
             durability, quorumTrouble, fields.elections(), peers, fields.framesDropped(), fields.sendsRefused(),
             snapshots, check, new RaftStatus.SlowApplies(fields.slowApplies(), fields.slowestApplyMs()), stages,
-            optionalText(in), new Membership.Entry(fields.membersIndex(), Fields.members(in.data())),
+            optionalText(in),
+            new Membership.Entry(fields.membersIndex(), new SentMembers(in.data(), in.optionalData()).membership()),
             fields.removed() != 0);
     }
 

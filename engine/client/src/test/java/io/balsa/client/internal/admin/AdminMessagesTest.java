@@ -3,19 +3,29 @@ package io.balsa.client.internal.admin;
 import static io.balsa.client.internal.admin.SentAdminMessages.CHANGES;
 import static io.balsa.client.internal.admin.SentAdminMessages.OFFER;
 import static io.balsa.client.internal.admin.SentAdminMessages.SURVEY;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientGrant.Right;
 import io.balsa.client.internal.PortOperation;
 import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +38,44 @@ class AdminMessagesTest {
         assertEquals(SURVEY, Survey.decode(SURVEY.encode()));
         assertEquals(OFFER, BackupOffer.decode(OFFER.encode()));
         CHANGES.forEach(change -> assertEquals(change, WantedChange.decode(change.encode())));
+    }
+
+    /** The first clients read the recorded message, which is of level 5, and pass over what follows. */
+    @Test
+    void aboveLevelFiveAStatusBeginsWithTheRecordedOne() throws IOException {
+        final byte[] recorded = Files.readAllLines(Path.of("src/test/resources/fcb8a450/messages.txt")).stream()
+            .filter(line -> line.startsWith("status ")).map(line -> HexFormat.of().parseHex(line.split(" ")[1]))
+            .findFirst().orElseThrow();
+        for (final Membership members : aboveLevelFive()) {
+            final RaftStatus old = SURVEY.status();
+            final Survey survey = new Survey(SURVEY.fence(), new RaftStatus(old.nodeId(), old.role(), old.term(),
+                old.leaderId(), old.lastIndex(), old.durableIndex(), old.commitIndex(), old.appliedIndex(), old.voter(),
+                old.clusterId(), old.durability(), old.quorumTrouble(), old.elections(), old.peers(),
+                old.framesDropped(), old.sendsRefused(), old.snapshots(), old.stateCheck(), old.slowApplies(),
+                old.stages(), old.failure(), new Membership.Entry(old.members().index(), members), old.removed()));
+            assertArrayEquals(recorded, Arrays.copyOf(StatusMessage.encode(survey.status()), recorded.length));
+            assertEquals(survey, Survey.decode(survey.encode()));
+            damage(survey.encode(), Survey::decode);
+        }
+    }
+
+    @Test
+    void aboveLevelFiveTheResultOfAChangeBeginsWithThatOfLevelFive() {
+        final byte[] old = JobAnswer.done(7, SURVEY.status().members().membership().encode()).encode();
+        for (final Membership members : aboveLevelFive()) {
+            final ChangeOutcome.Done done = new ChangeOutcome.Done(7, members);
+            final byte[] sent = JobAnswer.changed(done).encode();
+            assertArrayEquals(old, Arrays.copyOf(sent, old.length));
+            assertEquals(done, JobAnswer.decode(sent).change());
+        }
+    }
+
+    /** The last is of a level that this version does not know. */
+    private static List<Membership> aboveLevelFive() {
+        return IntStream.rangeClosed(Levels.LEADER_POLICY + 1, Levels.newest() + 1)
+            .mapToObj(level -> SURVEY.status().members().membership().withLevel(level)
+                .withFounding(level < Levels.FOUNDING ? Membership.NO_FOUNDING : -9))
+            .toList();
     }
 
     /** A client begins with one operation, so its own calls never show the rights of those that follow. */
