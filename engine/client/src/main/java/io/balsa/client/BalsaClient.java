@@ -199,9 +199,10 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Closes the streams, and waits up to five seconds for their commands and one more for their sessions to close.
-     * Then unanswered commands are {@code Unknown}, and the other calls under way fail. On an interrupted thread, or in
-     * a codec of replies, it skips the wait. Idempotent.
+     * Closes the streams and refuses new queries. Waits up to five seconds for the commands and queries under way, and
+     * one more for the sessions to close. Then unanswered commands are {@code Unknown}, and the other calls under way
+     * fail, among them those of the feed and of {@link #admin}. Last it waits up to a second for the futures to
+     * complete. On an interrupted thread, or in a codec of replies, it skips the waits. Idempotent.
      */
     @Override
     public void close() {

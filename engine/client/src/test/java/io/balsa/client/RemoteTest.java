@@ -144,7 +144,17 @@ class RemoteTest {
             final CommandStream<Add, Long> stream = brief.stream(COMMANDS, REPLIES, TIMEOUT);
             outcomes = Stream.generate(() -> stream.submitAsync(new Add("brief", 1), TIMEOUT)).limit(50).toList();
         }
-        assertEquals(50, outcomes.getLast().join().orElseThrow());
+        assertEquals(50, outcomes.getLast().resultNow().orElseThrow());
+    }
+
+    @Test
+    void closingAClientWaitsForItsQueries() {
+        group.member(0).node.submit(new Add("asked", 3), TIMEOUT).orElseThrow();
+        final List<CompletableFuture<Long>> sums;
+        try (BalsaClient brief = open(KEYS.get("query"))) {
+            sums = Stream.generate(() -> brief.queryAsync(SUM, "asked", Reading.LEADER, TIMEOUT)).limit(50).toList();
+        }
+        sums.forEach(sum -> assertEquals(3, sum.resultNow()));
     }
 
     @Test

@@ -29,13 +29,15 @@ public final class ClientAgent {
     private final Timers timers;
     private final Requester requester;
     private final List<RemoteStream<?>> streams = new ArrayList<>();
+    /** The queries and the openings of streams that are under way. */
+    private int awaited;
     private @Nullable Closing closing;
 
     /**
-     * Tells how far the streams of a closing client are.
+     * Tells how far a closing client is.
      *
-     * @param answered completes when all their commands have outcomes
-     * @param left     completes when they have also given their sessions back
+     * @param answered completes when all commands, queries and openings of streams have outcomes
+     * @param left     completes when the streams have also given their sessions back
      */
     record Closing(String why, CompletableFuture<Boolean> answered, CompletableFuture<Boolean> left) {
     }
@@ -55,19 +57,31 @@ public final class ClientAgent {
     public CompletableFuture<LookOutcome.Seen<byte @Nullable []>> query(String name, byte[] question, Reading reading,
                                                                         long timeoutNs) {
         final byte[] body = QueryMessages.query(new QueryMessages.Asked(name, reading, question));
-        final CompletableFuture<Response> asked = requester.ask(PortOperation.QUERY, body, timeoutNs);
+        final CompletableFuture<Response> asked = askAwaited(PortOperation.QUERY, body, timeoutNs);
         return ClientRunner.cancelling(asked, asked.thenApply(response -> new LookOutcome.Seen<>(
             response.result().index(), QueryMessages.readResult(response.orElseThrow()))));
     }
 
     /** Opens a session, and returns the stream that has it. The stream runs in {@link #doWork} until it has ended. */
     public <R extends @Nullable Object> CompletableFuture<StreamAgent<R>> openStream(Codec<R> replies, long timeoutNs) {
-        final CompletableFuture<Response> asked = requester.ask(PortOperation.OPEN_STREAM, new byte[0], timeoutNs);
+        final CompletableFuture<Response> asked = askAwaited(PortOperation.OPEN_STREAM, new byte[0], timeoutNs);
         return ClientRunner.cancelling(asked, asked.thenApply(response -> {
             final RemoteStream<R> stream = new RemoteStream<>(requester, replies, response);
             streams.add(stream);
             return stream.agent();
         }));
+    }
+
+    /** Begins a request that a closing client waits for, and so begins no more. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action only counts
+    private CompletableFuture<Response> askAwaited(PortOperation operation, byte[] body, long timeoutNs) {
+        if (closing != null) {
+            return CompletableFuture.failedFuture(new RaftException(closing.why));
+        }
+        final CompletableFuture<Response> asked = requester.ask(operation, body, timeoutNs);
+        awaited++;
+        asked.whenComplete((response, cancelled) -> awaited--);
+        return asked;
     }
 
     /** Asks for the entries behind a position, again and again while there are none and time is left. */
@@ -116,7 +130,7 @@ public final class ClientAgent {
                 streams.remove(place);
             }
         }
-        if (closing != null && streams.stream().allMatch(stream -> stream.agent().hasEnded())) {
+        if (closing != null && awaited == 0 && streams.stream().allMatch(stream -> stream.agent().hasEnded())) {
             closing.answered.complete(true);
             if (streams.isEmpty()) {
                 closing.left.complete(true);
@@ -124,7 +138,7 @@ public final class ClientAgent {
         }
     }
 
-    /** Closes all streams, and those that are opened later. Their commands under way go on. */
+    /** Closes all streams, and refuses new streams and queries. What is under way goes on. */
     Closing closeStreams(String why) {
         if (closing == null) {
             closing = new Closing(why, new CompletableFuture<>(), new CompletableFuture<>());

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,12 +38,15 @@ public final class ClientRunner implements AutoCloseable {
     private static final Duration LATEST_ANSWER = Duration.ofSeconds(60);
     private static final long NEVER = Long.MAX_VALUE;
     private static final String CLOSED = "the client is closed";
-    /** How long {@link #close} waits for the commands under way, and then for the sessions to be given back. */
+    /** How long {@link #close} waits for commands and queries, for the sessions, and for the callers' futures. */
     private static final long COMMANDS_NS = 5_000_000_000L;
     private static final long SESSIONS_NS = 1_000_000_000;
+    private static final long FUTURES_NS = 1_000_000_000;
+    private static final long LOOK_NS = 100_000;
 
     private final RequestLink link;
     private final ClientAgent agent;
+    private final ForkJoinPool pool;
     private final GatheringExecutor futures;
     private final Thread timer;
     private final long startedNs = System.nanoTime();
@@ -57,12 +61,12 @@ public final class ClientRunner implements AutoCloseable {
         this.link = link;
         agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs,
             new SplittableRandom(new SecureRandom().nextLong()));
-        futures = new GatheringExecutor(new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()),
-            pool -> {
-                final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
-                thread.setName(group + "-client-future");
-                return thread;
-            }, null, true));
+        pool = new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()), owner -> {
+            final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(owner);
+            thread.setName(group + "-client-future");
+            return thread;
+        }, null, true);
+        futures = new GatheringExecutor(pool);
         timer = Thread.ofPlatform().daemon().name(group + "-client-timer").start(this::keepTime);
     }
 
@@ -174,8 +178,8 @@ public final class ClientRunner implements AutoCloseable {
         return System.nanoTime() - startedNs;
     }
 
-    /** Waits for the streams, unless the caller is interrupted or runs the agent, as a codec of replies does. */
-    private void awaitStreams() {
+    /** Waits for the answers, unless the caller is interrupted or runs the agent, as a codec of replies does. */
+    private void awaitAnswers() {
         final CompletableFuture<ClientAgent.Closing> closing = new CompletableFuture<>();
         execute(() -> closing.complete(agent.closeStreams(CLOSED)));
         if (closed || futures.isGathering()) {
@@ -191,10 +195,25 @@ public final class ClientRunner implements AutoCloseable {
         }
     }
 
-    /** Gives the streams some seconds to end, then ends them and the requests, and closes the link. */
+    /**
+     * Waits until the agent has passed its last outcomes to the pool, and the pool has completed their futures. Unlike
+     * {@link ForkJoinPool#awaitQuiescence}, this runs no caller's action, which might take any time.
+     */
+    private void awaitFutures() {
+        if (futures.isGathering() || pool.equals(ForkJoinTask.getPool())) {
+            return;
+        }
+        final long endNs = nowNs() + FUTURES_NS;
+        while ((wakes.get() != 0 || !pool.isQuiescent()) && nowNs() < endNs
+            && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(this, LOOK_NS);
+        }
+    }
+
+    /** Gives the streams and queries some seconds to end, then ends all requests, and closes the link. */
     @Override
     public void close() {
-        awaitStreams();
+        awaitAnswers();
         execute(() -> agent.end(CLOSED));
         closed = true;
         LockSupport.unpark(timer);
@@ -202,6 +221,7 @@ public final class ClientRunner implements AutoCloseable {
         if (Thread.currentThread() != timer) {
             Threads.join(timer);
         }
+        awaitFutures();
     }
 
     private final class LinkWire implements Wire {

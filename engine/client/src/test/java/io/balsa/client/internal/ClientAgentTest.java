@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -370,6 +371,24 @@ class ClientAgentTest {
         assertEquals("last", last.join().orElseThrow());
         assertEquals(List.of(77L, 77L), a.closed);
         assertEquals(Optional.of("the client is closed"), unused.failure());
+    }
+
+    @Test
+    void aClosingClientFinishesItsQueriesAndBeginsNoMore() {
+        ports.remove("a");
+        final CompletableFuture<LookOutcome.Seen<byte[]>> early =
+            agent.query("echo", new byte[] {'x'}, Reading.STALE, LONG_NS);
+        final ClientAgent.Closing closing = agent.closeStreams("closed");
+        assertTrue(agent.query("echo", new byte[] {'y'}, Reading.STALE, LONG_NS).isCompletedExceptionally());
+        await(closing.answered());
+        assertEquals(Future.State.SUCCESS, early.state());
+    }
+
+    @Test
+    void aClosingClientGivesBackTheSessionOfAStreamThatWasOpening() {
+        agent.openStream(Codec.STRING, LONG_NS);
+        await(agent.closeStreams("closed").left());
+        assertEquals(List.of(77L), a.closed);
     }
 
     @Test
