@@ -58,6 +58,7 @@ import io.balsa.monitor.StoreUsage;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Threads;
 
 /** Accepts clients over TCP, and has a few threads serve all of them. */
 public final class RespServer implements AutoCloseable {
@@ -139,7 +140,8 @@ public final class RespServer implements AutoCloseable {
         this.loops =
             IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
                 .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.couriers())).toList();
-        this.acceptor = Thread.ofVirtual().name("resp-accept").unstarted(this::accept);
+        // Not virtual: the connections may have work for every carrier.
+        this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
         this.idleLook = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);
         this.followersLook = Thread.ofVirtual().name("resp-followers").unstarted(this::lookAtFollowers);
     }
@@ -346,5 +348,8 @@ public final class RespServer implements AutoCloseable {
         open.closeAll();
         upstreams.close();
         shared.node().statusLinks().close();
+        if (Thread.currentThread() != acceptor) {
+            Threads.join(acceptor); // the port is free only when it has left its call
+        }
     }
 }

@@ -28,6 +28,8 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private static final int PROBES = 3;
     /** A client that takes some of its replies within this time is only slow, and TCP holds it back. */
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** A virtual thread keeps its carrier until it waits, so it waits after so many bytes, also for a fast client. */
+    private static final int TURN_BYTES = 1 << 20;
     private static final long BUSY = Long.MIN_VALUE;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -47,6 +49,8 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     /** Null without TLS, and until the handshake is complete. */
     private TlsLayer tls;
     private ByteBuffer kept = NOTHING;
+    /** What was written apart from the loop since the last wait. */
+    private long bytesOfTurn;
     /** Waits for the socket, on a thread of its own. */
     private volatile Thread waiter;
 
@@ -257,7 +261,12 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         long progressNs = System.nanoTime();
         awaitsNode();
         while (data.hasRemaining()) {
-            if (channel.write(data) > 0) {
+            if (bytesOfTurn >= TURN_BYTES) {
+                await(SelectionKey.OP_WRITE, System.nanoTime() + STALL_NS);
+            }
+            final int written = channel.write(data);
+            if (written > 0) {
+                bytesOfTurn += written;
                 progressNs = System.nanoTime();
                 awaitsNode();
             } else {
@@ -305,6 +314,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
 
     private void await(int operation, long deadlineNs) {
         final Thread thread = Thread.currentThread();
+        bytesOfTurn = 0;
         waiter = thread;
         loop.execute(() -> {
             try {
