@@ -47,13 +47,13 @@ import io.balsa.mapreduce.wire.EncodedSpec;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import io.balsa.raft.spi.GuardedLogger;
 
 /** Which jobs a group takes, and in which format, by its level and its heap. */
 @Timeout(60)
