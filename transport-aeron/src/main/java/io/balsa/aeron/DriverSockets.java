@@ -70,13 +70,11 @@ final class DriverSockets {
         trustsBell = bell.hasJustLooked(System.nanoTime());
     }
 
-    long batch() {
-        return batch;
-    }
-
-    /** Whether this batch may pass over the sockets that the bell has found empty. */
-    boolean trustsBell() {
-        return trustsBell;
+    /** Returns the source of a socket's next datagram in this batch, or null. */
+    InetSocketAddress receive(SocketReader reader, ByteBuffer buffer) {
+        final InetSocketAddress source = reader.next(buffer, batch, trustsBell);
+        hasMore |= source != null && reader.isBehind();
+        return source;
     }
 
     /** Asks for another turn in this batch. */

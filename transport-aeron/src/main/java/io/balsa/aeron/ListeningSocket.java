@@ -60,7 +60,7 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
 
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
-        return reader.next(buffer, sockets.batch(), sockets.trustsBell());
+        return sockets.receive(reader, buffer);
     }
 
     @Override

@@ -58,7 +58,7 @@ final class SendingSocket extends SendChannelEndpoint {
 
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
-        final InetSocketAddress source = reader.next(buffer, sockets.batch(), sockets.trustsBell());
+        final InetSocketAddress source = sockets.receive(reader, buffer);
         if (source != null && leavesHost) {
             sockets.expectMore(); // all reports are read before a datagram is taken for lost
         }

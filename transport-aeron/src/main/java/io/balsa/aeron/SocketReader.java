@@ -13,15 +13,26 @@ import io.balsa.aeron.internal.seal.Gate;
 final class SocketReader {
     /** The driver reads one datagram a turn. Dropped ones must neither use that turn up nor prolong it without end. */
     private static final int DROPS_PER_TURN = 64;
+    /** So many datagrams without a gap show that more arrive than the turns read. */
+    private static final int QUEUE = 4;
 
     private final Function<ByteBuffer, InetSocketAddress> socket;
     private final Gate gate;
     private long emptyInBatch = -1;
     private boolean isDrained;
+    private int sinceEmpty;
 
     SocketReader(Function<ByteBuffer, InetSocketAddress> socket, Gate gate) {
         this.socket = socket;
         this.gate = gate;
+    }
+
+    /**
+     * Returns whether the batch should go on until this socket is empty. A loop whose cycles are long would else read
+     * ever older datagrams, and a leader would take its followers for gone.
+     */
+    boolean isBehind() {
+        return sinceEmpty == QUEUE;
     }
 
     /** The bell has seen a datagram in this socket. */
@@ -43,7 +54,9 @@ final class SocketReader {
             isDrained = source == null;
             if (source == null) {
                 emptyInBatch = batch;
+                sinceEmpty = 0;
             } else if (gate.admit(buffer, source)) {
+                sinceEmpty = Math.min(sinceEmpty + 1, QUEUE);
                 return source;
             }
         }

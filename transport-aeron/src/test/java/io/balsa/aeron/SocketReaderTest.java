@@ -71,6 +71,12 @@ class SocketReaderTest {
         return reader.next(buffer, ++batch, trustsBell);
     }
 
+    private DriverSockets afterTheFirstBatch() {
+        final DriverSockets sockets = new DriverSockets(bell, null, null, Optional.empty());
+        sockets.beginBatch();
+        return sockets;
+    }
+
     private void send() throws IOException {
         assertEquals(1, socket.send(ByteBuffer.allocate(1), socket.getLocalAddress()));
     }
@@ -93,6 +99,35 @@ class SocketReaderTest {
         assertNull(next(true));
         assertNull(next(true));
         assertEquals(3, calls, "it is read until it is empty, and then left alone");
+    }
+
+    /** A leader with cycles of 1 ms once read its followers' answers ever later, and stepped down. */
+    @Test
+    void aSocketThatIsNeverFoundEmptyIsReadToItsEnd() throws IOException {
+        final DriverSockets sockets = afterTheFirstBatch();
+        int unread = 0;
+        for (int cycle = 0; cycle < 100; cycle++) {
+            for (int i = 0; i < 3; i++, unread++) {
+                send();
+            }
+            sockets.beginBatch();
+            do {
+                unread -= sockets.receive(reader, buffer) == null ? 0 : 1;
+            } while (sockets.takeMore());
+            assertTrue(unread <= 6, unread + " unread in cycle " + cycle);
+        }
+    }
+
+    @Test
+    void aSingleDatagramAsksForNoFurtherTurn() throws IOException {
+        final DriverSockets sockets = afterTheFirstBatch();
+        for (int cycle = 0; cycle < 10; cycle++) {
+            send();
+            sockets.beginBatch();
+            assertNotNull(sockets.receive(reader, buffer));
+            assertFalse(sockets.takeMore());
+            assertNull(sockets.receive(reader, buffer));
+        }
     }
 
     @Test
