@@ -27,6 +27,9 @@ public final class Backlog {
     private long lapStartNs;
     private long lastLapEntryNs;
     private long entryNs;
+    private long leaderIndex;
+    /** The unapplied entries that this member has found in the log, as after a restart. */
+    private long replay;
     private int members = 1;
     private int window = FIRST_WINDOW;
     private boolean wasFull;
@@ -81,6 +84,21 @@ public final class Backlog {
         }
     }
 
+    /**
+     * Notes how far the leader's log reaches. A replay gets quicker as it goes on, and is no overload. A lag that grows
+     * step by step is one: quicker members fill the log.
+     */
+    public void follow(long newLeaderIndex) {
+        final long windows = (long) members * window;
+        final long excess = Math.max(0, newLeaderIndex - appliedIndex - windows);
+        if (entryNs == 0) {
+            replay = Long.MAX_VALUE;
+        } else {
+            replay = newLeaderIndex - leaderIndex > windows ? excess : Math.min(replay, excess);
+        }
+        leaderIndex = newLeaderIndex;
+    }
+
     /** Returns the applied index at the start of this cycle. */
     public long appliedIndex() {
         return appliedIndex;
@@ -106,9 +124,11 @@ public final class Backlog {
      * @param sent   its entries that are on their way
      * @param queued its entries that are still to be sent
      */
-    public long waitNs(long leaderIndex, int sent, int queued) {
-        // What exceeds the members' windows is a replay, which gets quicker as it goes on and is no overload.
-        final double inLog = Math.max(sent, Math.min(leaderIndex - appliedIndex, (long) members * window));
+    public long waitNs(int sent, int queued) {
+        if (entryNs == 0) {
+            return 0;
+        }
+        final double inLog = Math.max(sent, leaderIndex - appliedIndex - replay);
         return (long) (entryNs * (inLog + queued * Math.max(1, inLog / Math.max(sent, window))));
     }
 }

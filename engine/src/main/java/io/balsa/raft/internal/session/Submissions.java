@@ -148,6 +148,7 @@ public final class Submissions {
     public int doWork(long nowNs) {
         cycleNs = nowNs;
         route.look();
+        backlog.follow(route.leaderIndex());
         if (abandoned > 0 && backlog.appliedIndex() >= abandonedIndex) {
             abandoned = 0;
         }
@@ -229,8 +230,7 @@ public final class Submissions {
     private boolean wouldWaitTooLong(Submission<?> submission) {
         return backlog.entryNs() > 0 && submission.operation != SessionEntry.CLOSE
             && !(submission.isNamed() && pending.get(submission.id) != null)
-            && Backlog.isTooLong(backlog.waitNs(route.leaderIndex(), sentCount(), unsent.size() + held.size()),
-                submission.timeoutNs);
+            && Backlog.isTooLong(backlog.waitNs(sentCount(), unsent.size() + held.size()), submission.timeoutNs);
     }
 
     private void releaseHeld() {
@@ -303,6 +303,10 @@ public final class Submissions {
     private boolean send(Submission<?> submission, long nowNs) {
         if (nowNs - submission.takenNs > submission.timeoutNs) { // the next heartbeat removes it
             submission.abandon(obstacle(submission), SubmitOutcome.Cause.TIMEOUT);
+        }
+        if (!submission.isSent() && submission.operation != SessionEntry.CLOSE
+            && backlog.waitNs(sentCount(), 0) > submission.timeoutNs - (nowNs - submission.takenNs)) {
+            submission.abandon(SubmitOutcome.Reason.OVERLOADED, SubmitOutcome.Cause.TIMEOUT);
         }
         if (!submission.claimForSending()) {
             return true;

@@ -23,6 +23,11 @@ class BacklogTest {
         }
     }
 
+    private long waitNs(long leaderIndex, int sent, int queued) {
+        backlog.follow(leaderIndex);
+        return backlog.waitNs(sent, queued);
+    }
+
     private void catchesUp(int entries) {
         applied += entries;
         backlog.look(++nowNs, applied, applied);
@@ -55,7 +60,7 @@ class BacklogTest {
     @Test
     void oneLongCallOrPauseRefusesNobody() {
         lags(1, 2_000 * MS);
-        assertEquals(0, backlog.waitNs(FAR, 1_000, 1_000));
+        assertEquals(0, waitNs(FAR, 1_000, 1_000));
         lags(75_000, 1_000);
         assertEquals(1_000, backlog.entryNs());
     }
@@ -63,14 +68,23 @@ class BacklogTest {
     @Test
     void aLongReplayCountsAsOneElectionTimeout() {
         lags(150, MS);
-        assertEquals(300 * MS, backlog.waitNs(FAR, 0, 0));
+        assertEquals(300 * MS, waitNs(FAR, 0, 0));
+    }
+
+    @Test
+    void aLagThatGrowsStepByStepCountsInFull() {
+        lags(150, MS);
+        for (int lag = 300; lag <= 900; lag += 100) {
+            assertEquals(lag * MS, waitNs(applied + lag, 0, 0));
+        }
+        assertEquals(300 * MS, waitNs(FAR, 0, 0), "a leap is a replay");
     }
 
     @Test
     void aQueueDrainsAtTheMembersShareOfTheMachine() {
         lags(150, MS);
-        assertEquals(600 * MS, backlog.waitNs(applied + 100, 100, 500));
-        assertEquals(1_800 * MS, backlog.waitNs(applied + 300, 100, 500));
+        assertEquals(600 * MS, waitNs(applied + 100, 100, 500));
+        assertEquals(1_800 * MS, waitNs(applied + 300, 100, 500));
     }
 
     @Test
@@ -80,7 +94,7 @@ class BacklogTest {
             assertTrue(backlog.hasRoom(window - 1));
             assertFalse(backlog.hasRoom(window));
             catchesUp(window);
-            assertEquals(0, backlog.waitNs(FAR, window, 1_000));
+            assertEquals(0, waitNs(FAR, window, 1_000));
         }
     }
 }
