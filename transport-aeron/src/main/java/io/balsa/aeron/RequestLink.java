@@ -75,6 +75,8 @@ public final class RequestLink implements AutoCloseable {
     private final Thread thread;
     private Map<ClientKey, ClientGrant> admitted = Map.of();
     private long nextId = new SecureRandom().nextLong() >>> 1;
+    /** When the questions are next looked through: at the first deadline, and now and then for cancelled ones. */
+    private long sweepNs = System.nanoTime();
     /** When a long message was last seen on its way. */
     private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
     /** The same for each link that this one asks, by the address as the caller wrote it. */
@@ -355,10 +357,7 @@ public final class RequestLink implements AutoCloseable {
         for (final LinkPeer peer : peers.values()) {
             sleepNs = peer.isWaiting() ? RETRY_NS : sleepNs;
         }
-        for (final Question question : questions.values()) {
-            sleepNs = Math.min(sleepNs, Math.max(question.deadlineNs - nowNs, LOOK_AT_TIMEOUTS_NS));
-        }
-        return sleepNs;
+        return questions.isEmpty() ? sleepNs : Math.min(sleepNs, Math.max(sweepNs - nowNs, LOOK_AT_TIMEOUTS_NS));
     }
 
     private int sendAll(long nowNs) {
@@ -368,6 +367,7 @@ public final class RequestLink implements AutoCloseable {
             switch (message) {
                 case Question question -> {
                     questions.put(++nextId, question);
+                    sweepAtDeadlineOf(question);
                     peer(new Route(streams.own(), question.whom))
                         .add(nextId, 0, address.port(), question.bytes, nowNs);
                 }
@@ -408,7 +408,17 @@ public final class RequestLink implements AutoCloseable {
             new Outbound(aeron, added.stream.id(), true, counters), plan, giveUpNs));
     }
 
+    private void sweepAtDeadlineOf(Question question) {
+        if (question.deadlineNs - sweepNs < 0) {
+            sweepNs = question.deadlineNs;
+        }
+    }
+
     private void expireQuestions(long nowNs) {
+        if (nowNs - sweepNs < 0) {
+            return;
+        }
+        sweepNs = nowNs + LONGEST_SLEEP_NS;
         for (final Iterator<Question> all = questions.values().iterator(); all.hasNext();) {
             final Question question = all.next();
             if (question.answer.isDone()) {
@@ -417,6 +427,8 @@ public final class RequestLink implements AutoCloseable {
                 all.remove();
                 question.answer.completeExceptionally(new TimeoutException(
                     "no answer from " + question.whom + " within " + question.timeout.toMillis() + " ms"));
+            } else {
+                sweepAtDeadlineOf(question);
             }
         }
     }
