@@ -17,6 +17,8 @@ final class KnownPorts {
     private static final int MOST_LEARNED = 63;
     /** A port that was silent is left out of the rotation for so many election timeouts: an election takes as long. */
     private static final int SKIPPED = 2;
+    /** A port counts as awake for so many election timeouts after an answer. */
+    private static final int AWAKE = 4;
     /** While another member serves, a port that disappointed is tried again after so many election timeouts. */
     private static final int AVOIDED = 100;
 
@@ -57,6 +59,11 @@ final class KnownPorts {
     void onHeard(Endpoint port, long nowNs) {
         heardNs.put(port, nowNs);
         silentNs.remove(port);
+    }
+
+    /** Returns whether this port has answered anything of late. */
+    boolean isAwake(Endpoint port, long nowNs) {
+        return isRecent(heardNs, port, AWAKE, nowNs);
     }
 
     /** A request leaves the port that it was sent to at {@code sentNs} for another. */

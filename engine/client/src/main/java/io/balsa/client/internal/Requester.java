@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * complete within those calls, never exceptionally.
  *
  * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates. A port that
- * vouches for the request in a {@link RollCall} is not silent.
+ * vouches for the request in a {@link RollCall} is not silent. At ports that answer other requests, the waits double.
  */
 public final class Requester {
     /** Batches go beyond this: a stream has few, and a refusal would end it. */
@@ -237,6 +237,9 @@ public final class Requester {
             askedNs = nowNs;
             waits = 0;
             unanswered++;
+            if (unanswered > 1 && ports.isAwake(asked, nowNs)) { // it is behind, and copies would add to its work
+                failover.prolong(ports.electionTimeoutNs() << Math.min(unanswered - 1, MOST_DOUBLINGS), nowNs);
+            }
             for (int place = 0; place < owed.size(); place++) {
                 if (owed.get(place).port().equals(asked)) {
                     if (owed.get(place).wouldRunCopy(nowNs)) {

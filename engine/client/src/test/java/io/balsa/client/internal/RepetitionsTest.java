@@ -56,6 +56,9 @@ class RepetitionsTest {
     private boolean dropsTickets;
     private int requestsToLose;
     private int answersToLose;
+    /** The number of a request that no port ever reads, and how often it was sent. */
+    private long unreadNumber = -1;
+    private int unreadCopies;
     private int answered;
 
     private record Sent(int member, long atNs, int bytes) {
@@ -68,6 +71,10 @@ class RepetitionsTest {
             final PortRequest request = PortRequest.decode(bytes);
             final boolean isRollCall = request.operation() == RollCall.OPERATION;
             (isRollCall ? rollCalls : requests).add(new Sent(id, schedule.now(), bytes.length));
+            if (request.ticket().number() == unreadNumber) {
+                unreadCopies++;
+                return () -> {};
+            }
             final byte[] arriving = !dropsTickets ? bytes : new PortRequest(request.operation(), request.group(),
                 request.clusterId(), request.seenIndex(), request.body()).encode();
             if (!unreachable.contains(id) && (isRollCall || requestsToLose-- <= 0)) {
@@ -136,6 +143,18 @@ class RepetitionsTest {
         assertEquals(1, answered);
         assertEquals(List.of(0), asked());
         assertEquals(Long.MAX_VALUE, agent.dueNs());
+    }
+
+    @Test
+    void repetitionsBackOffWherePortsAnswerOtherRequests() {
+        unreadNumber = 1;
+        query(Reading.STALE, 10 * SECOND);
+        for (int i = 0; i < 100; i++) {
+            query(Reading.STALE, SECOND);
+            run(100 * MS);
+        }
+        assertEquals(100, answered);
+        assertTrue(unreadCopies < 33 / 2, unreadCopies + " copies in 33 election timeouts");
     }
 
     @Test
