@@ -35,9 +35,13 @@ class OverloadTest {
     private static final byte[] COMMAND = {1, 2, 3};
 
     private final Map<Integer, Ledger> ledgers = new HashMap<>();
-    private final AgentGroup group = new AgentGroup(3, 1 << 15, 64, 1 << 20, this::machine,
-        config -> config.withTimeouts(Duration.ofMillis(ELECTION_MS), Duration.ofMillis(5))
-            .withLimits(64, 1 << 20, 4 << 20, 1 << 16).withSnapshots(0, 0));
+    private AgentGroup group = groupOf(64, 1 << 20);
+
+    private AgentGroup groupOf(int commandBytes, int windowBytes) {
+        return new AgentGroup(3, 1 << 15, commandBytes, windowBytes, this::machine,
+            config -> config.withTimeouts(Duration.ofMillis(ELECTION_MS), Duration.ofMillis(5))
+                .withLimits(commandBytes, windowBytes, 32 << 20, 1 << 16).withSnapshots(0, 0));
+    }
 
     private StateMachine<Long> machine(int id) {
         ledgers.put(id, new Ledger(0));
@@ -200,6 +204,24 @@ class OverloadTest {
 
         assertEquals(new Unknown<>(Cause.TIMEOUT), await(group.agent(2).submit(id, COMMAND, HASTY)));
         await(original).orElseThrow();
+    }
+
+    @Test
+    void aFollowerThatCatchesUpAfterARestartIsNotOverloaded() {
+        group = groupOf(1 << 10, 1 << 16); // the log arrives step by step
+        start(Levels.newest());
+        final CommandId id = new CommandId(await(group.agent(1).openSession(PATIENT)).orElseThrow(), 1);
+        group.network.cut(1, 3);
+        group.network.cut(2, 3);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 20_000, 1_000);
+        group.runsUntil(() -> answers.committed == 20_000, "the others go on");
+        group.restarts(3, machine(3));
+        group.appliesOneInACycle(3);
+        group.network.heal();
+        group.runsUntil(() -> group.agent(3).status().lastIndex() > 20_000, "the log has arrived");
+        assertTrue(group.agent(3).status().appliedIndex() < 5_000);
+
+        assertEquals(new Unknown<>(Cause.TIMEOUT), await(group.agent(3).submit(id, COMMAND, HASTY)), "it was sent");
     }
 
     @Test

@@ -94,7 +94,8 @@ public final class Backlog {
         if (entryNs == 0) {
             replay = Long.MAX_VALUE;
         } else {
-            replay = newLeaderIndex - leaderIndex > windows ? excess : Math.min(replay, excess);
+            final long step = newLeaderIndex - leaderIndex;
+            replay = Math.min(excess, Math.min(replay, excess) + (step > windows ? step : 0));
         }
         leaderIndex = newLeaderIndex;
     }
@@ -128,7 +129,7 @@ public final class Backlog {
         if (entryNs == 0) {
             return 0;
         }
-        final double inLog = Math.max(sent, leaderIndex - appliedIndex - replay);
+        final double inLog = Math.max(sent, Math.max(0, leaderIndex - appliedIndex) - replay);
         return (long) (entryNs * (inLog + queued * Math.max(1, inLog / Math.max(sent, window))));
     }
 }

@@ -166,8 +166,8 @@ public final class LeaderRoute {
 
     /** How far the leader's log is known to reach. Its heartbeats tell that ahead of the entries. */
     long leaderIndex() {
-        final int row = leaderRow();
-        return Math.max(core.lastIndex(), row < 0 ? 0 : links.promisedIndex(row, term));
+        final int row = core.leaderId() == NONE ? -1 : links.rowOf(core.leaderId()); // the route may be outdated
+        return Math.max(core.lastIndex(), row < 0 ? 0 : links.promisedIndex(row, core.currentTerm()));
     }
 
     /** Negative unless another member leads. */

@@ -77,7 +77,7 @@ class BacklogTest {
         for (int lag = 300; lag <= 900; lag += 100) {
             assertEquals(lag * MS, waitNs(applied + lag, 0, 0));
         }
-        assertEquals(300 * MS, waitNs(FAR, 0, 0), "a leap is a replay");
+        assertEquals(900 * MS, waitNs(FAR, 0, 0), "a leap is a replay, and the lag before it stays");
     }
 
     @Test
