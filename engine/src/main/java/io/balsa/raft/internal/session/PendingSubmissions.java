@@ -45,10 +45,23 @@ final class PendingSubmissions {
     /** Returns the newest submission of the command with this id, or null. */
     Submission<?> get(CommandId id) {
         Submission<?> copy = named.get(UnappliedCommands.keyOf(id));
-        while (copy != null && (copy.id.session() != id.session() || copy.id.sequence() != id.sequence())) {
+        while (copy != null && !isCopyOf(copy, id)) {
             copy = copy.nextCopy;
         }
         return copy;
+    }
+
+    /** Returns whether any earlier submission of the same command was sent. */
+    static boolean hasSentCopy(Submission<?> submission) {
+        Submission<?> copy = submission.nextCopy;
+        while (copy != null && !(copy.isSent() && isCopyOf(copy, submission.id))) {
+            copy = copy.nextCopy;
+        }
+        return copy != null;
+    }
+
+    private static boolean isCopyOf(Submission<?> submission, CommandId id) {
+        return submission.id.session() == id.session() && submission.id.sequence() == id.sequence();
     }
 
     /** Returns the submission with this ticket, or null. */

@@ -250,7 +250,7 @@ public final class Submissions {
         final long ticket = ++lastTicket;
         submission.ticket = ticket;
         pending.add(submission);
-        if (submission.nextCopy != null && submission.nextCopy.isSent()) {
+        if (PendingSubmissions.hasSentCopy(submission)) {
             submission.claimForSending(); // the original's entry may answer it
         }
         submission.origin = origin;

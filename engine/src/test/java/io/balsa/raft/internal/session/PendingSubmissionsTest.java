@@ -1,7 +1,9 @@
 package io.balsa.raft.internal.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,9 +11,29 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
+import io.balsa.raft.CommandId;
+import io.balsa.raft.SubmitOutcome;
 import org.junit.jupiter.api.Test;
 
 class PendingSubmissionsTest {
+    @Test
+    void aWithdrawnCopyHidesNoOriginalThatWasSent() {
+        final PendingSubmissions pending = new PendingSubmissions();
+        final Submission<?> original = addCopy(pending, 1);
+        addCopy(pending, 2).abandon(SubmitOutcome.Reason.OVERLOADED, SubmitOutcome.Cause.TIMEOUT);
+        assertFalse(PendingSubmissions.hasSentCopy(addCopy(pending, 3)));
+
+        assertTrue(original.claimForSending());
+        assertTrue(PendingSubmissions.hasSentCopy(addCopy(pending, 4)));
+    }
+
+    private static Submission<?> addCopy(PendingSubmissions pending, long ticket) {
+        final Submission<?> copy = Submission.of(new CommandId(7, 1), new byte[1], Duration.ZERO);
+        copy.ticket = ticket;
+        pending.add(copy);
+        return copy;
+    }
+
     @Test
     void itHoldsWhatASortedMapHolds() {
         final SplittableRandom random = new SplittableRandom(1);
