@@ -245,7 +245,8 @@ public final class RequestLink implements AutoCloseable {
         }
         requireLength(question);
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        send(new Question(whom, question, System.nanoTime() + timeout.toNanos(), timeout, answer));
+        final long timeoutNs = Math.min(TimeUnit.NANOSECONDS.convert(timeout), Long.MAX_VALUE / 2); // deadlines compare
+        send(new Question(whom, question, System.nanoTime() + timeoutNs, timeout, answer));
         if (ended) { // the loop reads the queue no more
             answer.completeExceptionally(closed());
         }

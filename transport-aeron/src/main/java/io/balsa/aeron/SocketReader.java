@@ -28,8 +28,8 @@ final class SocketReader {
     }
 
     /**
-     * Returns whether the batch should go on until this socket is empty. A loop whose cycles are long would else read
-     * ever older datagrams, and a leader would take its followers for gone.
+     * Returns whether the batch should take another turn, within its bound. A loop whose cycles are long would else
+     * read ever older datagrams, and a leader would take its followers for gone.
      */
     boolean isBehind() {
         return sinceEmpty == QUEUE;

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,6 +114,18 @@ final class RequestLinkTest {
                 () -> client.ask(nobody, bytes("?"), Duration.ofMillis(50)).get());
             assertInstanceOf(TimeoutException.class, failure.getCause());
             assertTrue(failure.getMessage().contains(nobody.toString()), failure.getMessage());
+        }
+    }
+
+    @Test
+    @Timeout(20)
+    void anEndlessTimeoutDelaysNoOther() throws Exception {
+        try (RequestLink client = open(0, RequestHandler.NONE)) {
+            final Endpoint nobody = SocketBuffers.freePort(HOST);
+            final Future<byte[]> brief = client.ask(nobody, bytes("?"), Duration.ofMillis(50));
+            final Future<byte[]> endless = client.ask(nobody, bytes("?"), ChronoUnit.FOREVER.getDuration());
+            assertInstanceOf(TimeoutException.class, assertThrows(ExecutionException.class, brief::get).getCause());
+            assertFalse(endless.isDone());
         }
     }
 
