@@ -123,7 +123,7 @@ class AllServicesSeedsTest {
 
     @Test
     void theFeedDeliversBetweenSlowCalls() {
-        assertReached(Milestone.TURN_OF_FEED, 35);
+        assertReached(Milestone.TURN_OF_FEED, 35, 50, 55, 60);
     }
 
     @Test
