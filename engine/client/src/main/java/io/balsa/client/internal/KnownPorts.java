@@ -61,9 +61,9 @@ final class KnownPorts {
         silentNs.remove(port);
     }
 
-    /** Returns whether this port has answered anything of late. */
+    /** Returns whether this port has answered anything of late, and has not fallen silent since. */
     boolean isAwake(Endpoint port, long nowNs) {
-        return isRecent(heardNs, port, AWAKE, nowNs);
+        return isRecent(heardNs, port, AWAKE, nowNs) && !silentNs.containsKey(port);
     }
 
     /** A request leaves the port that it was sent to at {@code sentNs} for another. */
