@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
 public interface VirtualStandby extends Executor {
     /** Receives the agent's loop, before the first cycle. */
     void watch(Loop loop);
