@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -200,14 +201,15 @@ class OnDiskNodesTest {
             group.member(0).enableFeed(PATIENCE).orElseThrow(); // waits for the level, which takes all founders
             group.stop(2);
             final long behind = group.member(0).raft().status().lastIndex() + 10;
-            for (int i = 0; i < 30; i++) { // a member that is sent a snapshot may miss a reply
-                group.member(0).submit(new Add(1), PATIENCE);
-            }
-            await(() -> Stream.of(0, 1)
-                .allMatch(id -> group.member(id).raft().status().snapshots().firstIndex() > behind));
+            final AtomicLong added = new AtomicLong();
+            await(() -> { // the leader may hold some bytes of its log for the member that has just left
+                group.member(0).submit(new Add(1), PATIENCE); // a member that is sent a snapshot may miss a reply
+                return added.incrementAndGet() >= 30 && Stream.of(0, 1)
+                    .allMatch(id -> group.member(id).raft().status().snapshots().firstIndex() > behind);
+            });
             group.restart(2);
-            await(() -> databases.get(2).get().sum() == 30);
             await(() -> group.member(2).raft().status().snapshots().installed() > 0);
+            assertEquals(added.get() + 1, group.member(2).submit(new Add(1), PATIENCE).orElseThrow());
             await(() -> group.member(2).raft().status().snapshots().index() == 0
                 && SnapshotList.list(dir.resolve("node2")).isEmpty());
         }
