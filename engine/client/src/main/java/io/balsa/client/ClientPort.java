@@ -14,13 +14,13 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
-import io.balsa.client.internal.CommandDesk;
+import io.balsa.client.internal.CommandHandler;
 import io.balsa.client.internal.Dispatcher;
-import io.balsa.client.internal.FeedDesk;
+import io.balsa.client.internal.FeedHandler;
 import io.balsa.client.internal.LocalMember;
-import io.balsa.client.internal.QueryDesk;
+import io.balsa.client.internal.QueryHandler;
 import io.balsa.client.internal.ServedGroup;
-import io.balsa.client.internal.admin.AdminDesk;
+import io.balsa.client.internal.admin.AdminHandler;
 import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.raft.GuardedNode;
 import io.balsa.raft.RaftNode;
@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ClientPort implements AutoCloseable {
     private final RequestLink link;
-    private final List<AdminDesk> admins;
+    private final List<AdminHandler> admins;
 
-    private ClientPort(RequestLink link, List<AdminDesk> admins) {
+    private ClientPort(RequestLink link, List<AdminHandler> admins) {
         this.link = link;
         this.admins = admins;
     }
@@ -65,8 +65,8 @@ public final class ClientPort implements AutoCloseable {
 
         /** What a node offers beside the feed. */
         private static final class Offers {
-            final List<Consumer<QueryDesk>> queries = new ArrayList<>();
-            Consumer<ServedGroup> streams = CommandDesk::decline;
+            final List<Consumer<QueryHandler>> queries = new ArrayList<>();
+            Consumer<ServedGroup> streams = CommandHandler::decline;
         }
 
         private Builder(Endpoint address) {
@@ -126,7 +126,7 @@ public final class ClientPort implements AutoCloseable {
         public <R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<?> commands, Codec<R> replies) {
             Objects.requireNonNull(commands, "commands");
             Objects.requireNonNull(replies, "replies");
-            offersOf(node).streams = group -> CommandDesk.serve(group, LocalMember.of(node), commands, replies);
+            offersOf(node).streams = group -> CommandHandler.serve(group, LocalMember.of(node), commands, replies);
             return this;
         }
 
@@ -138,7 +138,8 @@ public final class ClientPort implements AutoCloseable {
                                      Function<? super Q, ? extends @Nullable A> function) {
             Objects.requireNonNull(query, "query");
             Objects.requireNonNull(function, "function");
-            offersOf(node).queries.add(desk -> desk.add(query.name(), query.questions(), query.answers(), function));
+            offersOf(node).queries
+                .add(handler -> handler.add(query.name(), query.questions(), query.answers(), function));
             return this;
         }
 
@@ -164,10 +165,10 @@ public final class ClientPort implements AutoCloseable {
                 throw new IllegalArgumentException("port " + address + " would serve nothing; call serve(node) first");
             }
             final List<ServedGroup> groups = new ArrayList<>();
-            final List<AdminDesk> admins = new ArrayList<>();
+            final List<AdminHandler> admins = new ArrayList<>();
             nodes.forEach((node, offers) -> {
                 groups.add(group(node, offers));
-                admins.add(AdminDesk.serve(groups.getLast(), AdministeredMember.of(node)));
+                admins.add(AdminHandler.serve(groups.getLast(), AdministeredMember.of(node)));
             });
             if (groups.stream().map(ServedGroup::name).distinct().count() < groups.size()) {
                 throw new IllegalArgumentException("port " + address + " would serve two groups of one name; name"
@@ -184,10 +185,10 @@ public final class ClientPort implements AutoCloseable {
             final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
             final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
                 node::leadership, advertisesPort, System::nanoTime, () -> node.leaderSilence().toNanos());
-            final QueryDesk queries = new QueryDesk(group, LocalMember.of(node));
+            final QueryHandler queries = new QueryHandler(group, LocalMember.of(node));
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);
-            FeedDesk.serve(group, LocalMember.of(node));
+            FeedHandler.serve(group, LocalMember.of(node));
             return group;
         }
     }
@@ -201,6 +202,6 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         link.close();
-        admins.forEach(AdminDesk::closeBackups);
+        admins.forEach(AdminHandler::closeBackups);
     }
 }

@@ -66,7 +66,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
     private final boolean endsWithJobs;
     private final NanoClock clock;
     private final Leases leases;
-    private final StatusDesk status;
+    private final StatusHandler status;
     private final Backups backups;
     private final Admission admission;
     private final ConcurrentLinkedQueue<ParkedClaim> parked = new ConcurrentLinkedQueue<>();
@@ -113,7 +113,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
         this.clock = clock;
         askedNs = clock.nanoTime();
         leases = new Leases(lease);
-        status = new StatusDesk(leases);
+        status = new StatusHandler(leases);
         backups = new Backups(leases);
         thread = Thread.ofPlatform().daemon().name("mr-coordinator").unstarted(this::run);
     }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.cli.group.ChangeWords;
 import io.balsa.cli.group.Json;
-import io.balsa.cli.group.LeaderDesk;
-import io.balsa.cli.group.LeaderDesk.Verdict;
+import io.balsa.cli.group.LeaderHandler;
+import io.balsa.cli.group.LeaderHandler.Verdict;
 import io.balsa.cli.group.NodeStatus;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AnswerCodec;
@@ -74,19 +74,19 @@ final class GroupRequests implements RequestHandler {
                 return handOver(ChangeWords.id(words.get(2)),
                     words.size() == 3 ? OptionalInt.empty() : OptionalInt.of(ChangeWords.id(words.get(3))));
             }
-            final LeaderDesk desk = desk(CHANGE_PATIENCE);
-            return GroupMessages.CHANGES.read(words).map(desk::apply).orElseGet(desk::list);
+            final LeaderHandler handler = handler(CHANGE_PATIENCE);
+            return GroupMessages.CHANGES.read(words).map(handler::apply).orElseGet(handler::list);
         } catch (IllegalArgumentException e) {
             return new Verdict.Refused(e.getMessage());
         }
     }
 
     private Verdict handOver(int from, OptionalInt to) {
-        final LeaderDesk desk = desk(HANDOVER_PATIENCE);
-        return to.isEmpty() && from != raft.status().nodeId() ? desk.list() : desk.handOver(to);
+        final LeaderHandler handler = handler(HANDOVER_PATIENCE);
+        return to.isEmpty() && from != raft.status().nodeId() ? handler.list() : handler.handOver(to);
     }
 
-    private LeaderDesk desk(Duration patience) {
-        return new LeaderDesk(raft::status, raft::change, raft::handOver, patience);
+    private LeaderHandler handler(Duration patience) {
+        return new LeaderHandler(raft::status, raft::change, raft::handOver, patience);
     }
 }

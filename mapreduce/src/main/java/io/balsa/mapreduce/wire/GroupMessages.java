@@ -8,7 +8,7 @@ import java.util.List;
 import io.balsa.aeron.Endpoint;
 import io.balsa.cli.group.ChangeWords;
 import io.balsa.cli.group.Json;
-import io.balsa.cli.group.LeaderDesk.Verdict;
+import io.balsa.cli.group.LeaderHandler.Verdict;
 import io.balsa.node.GroupMembers;
 
 /**

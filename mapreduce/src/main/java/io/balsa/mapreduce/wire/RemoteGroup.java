@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 
 import io.balsa.cli.group.Group;
-import io.balsa.cli.group.LeaderDesk.Verdict;
+import io.balsa.cli.group.LeaderHandler.Verdict;
 import io.balsa.mapreduce.wire.GroupMessages.Outcome;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;

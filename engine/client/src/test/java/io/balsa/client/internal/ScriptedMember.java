@@ -65,11 +65,11 @@ final class ScriptedMember implements LocalMember<String> {
         this.window = window;
         final ServedGroup group = new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership,
             true, clock, () -> leaderSilenceNs.getAsLong());
-        final QueryDesk queries = new QueryDesk(group, this);
+        final QueryHandler queries = new QueryHandler(group, this);
         queries.add("echo", Codec.STRING, Codec.STRING, text -> text.isEmpty() ? null : text);
         queries.add("repeat", Codec.LONG, Codec.STRING, count -> "x".repeat(count.intValue()));
-        CommandDesk.serve(group, this, check, Codec.STRING);
-        FeedDesk.serve(group, this);
+        CommandHandler.serve(group, this, check, Codec.STRING);
+        FeedHandler.serve(group, this);
         group.on(ADMIN, request -> completedFuture(Result.done(0, new byte[0])));
         dispatcher = new Dispatcher(List.of(group));
     }

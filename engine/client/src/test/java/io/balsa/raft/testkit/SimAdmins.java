@@ -17,7 +17,7 @@ import io.balsa.client.internal.admin.AdminCalls;
 import io.balsa.client.internal.admin.AdminLine;
 import io.balsa.raft.spi.Codec;
 
-/** Gives the scripts of a lab administrators, whose real calls reach the real desks of {@link SimPorts}. */
+/** Gives the scripts of a lab administrators, whose real calls reach the real handlers of {@link SimPorts}. */
 public final class SimAdmins {
     private final SimLab<Long> lab;
     private final SimPorts<Long> ports;

@@ -13,14 +13,14 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
-import io.balsa.client.internal.CommandDesk;
+import io.balsa.client.internal.CommandHandler;
 import io.balsa.client.internal.Dispatcher;
-import io.balsa.client.internal.FeedDesk;
+import io.balsa.client.internal.FeedHandler;
 import io.balsa.client.internal.LocalMember;
-import io.balsa.client.internal.QueryDesk;
+import io.balsa.client.internal.QueryHandler;
 import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.Wire;
-import io.balsa.client.internal.admin.AdminDesk;
+import io.balsa.client.internal.admin.AdminHandler;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Leadership;
@@ -136,17 +136,17 @@ final class SimPorts<R> {
         final LocalMember<R> member = new AgentMember<>(process.agent());
         final ServedGroup group = new ServedGroup(GROUP, process.status().clusterId(), Duration.ofNanos(timeoutNs),
             () -> withPort(member.leadership()), advertised, world.schedule()::now, () -> 0);
-        final QueryDesk queries = new QueryDesk(group, member);
+        final QueryHandler queries = new QueryHandler(group, member);
         queries.add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
         crowd.ifPresent(callers -> queries.add(SLOW, Codec.LONG, Codec.LONG,
             number -> callers.onQuery(process, number.intValue())));
         try {
-            CommandDesk.serve(group, member, BYTES, replies);
+            CommandHandler.serve(group, member, BYTES, replies);
         } catch (IllegalStateException noSessions) { // the plays of administration have a plain machine
-            CommandDesk.decline(group);
+            CommandHandler.decline(group);
         }
-        FeedDesk.serve(group, member);
-        AdminDesk.serve(group, new SimAdministered(process, world.schedule()));
+        FeedHandler.serve(group, member);
+        AdminHandler.serve(group, new SimAdministered(process, world.schedule()));
         return new Dispatcher(List.of(group));
     }
 

@@ -13,8 +13,8 @@ import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.Request.Control;
 import io.balsa.kv.server.StatusText;
 import io.balsa.kv.server.access.Permissions;
-import io.balsa.kv.server.admin.GroupDesk;
-import io.balsa.kv.server.admin.SnapshotDesk;
+import io.balsa.kv.server.admin.GroupHandler;
+import io.balsa.kv.server.admin.SnapshotHandler;
 import io.balsa.kv.server.net.Response;
 import io.balsa.kv.server.route.LocalRoute;
 import io.balsa.raft.RaftStatus;
@@ -24,7 +24,7 @@ import io.balsa.raft.spi.Membership;
 /** Answers those requests of one connection that may have to wait: about the node, its snapshots and its group. */
 final class BlockingRequests implements AutoCloseable {
     private final Shared shared;
-    private final SnapshotDesk snapshots;
+    private final SnapshotHandler snapshots;
     private final Permissions permissions;
     private final LoginCommands logins;
     private final NodeCommands node;
@@ -34,7 +34,7 @@ final class BlockingRequests implements AutoCloseable {
         this.shared = shared;
         this.permissions = permissions;
         this.logins = logins;
-        this.snapshots = new SnapshotDesk(shared.replica(), shared.snapshots(), shared.requestDeadlineNs());
+        this.snapshots = new SnapshotHandler(shared.replica(), shared.snapshots(), shared.requestDeadlineNs());
     }
 
     Response answer(Request request) {
@@ -85,7 +85,7 @@ final class BlockingRequests implements AutoCloseable {
     private KvReply execute(Request request) {
         return switch (request) {
             case Request.OfSnapshots asked -> snapshots.answer(asked);
-            case Request.OfGroup asked -> new GroupDesk(shared.replica(), shared.router(),
+            case Request.OfGroup asked -> new GroupHandler(shared.replica(), shared.router(),
                 Duration.ofNanos(shared.requestDeadlineNs())).answer(asked);
             case Control control when control == Control.STATUS ->
                 Response.text(StatusText.json(shared.replica(), shared.machine(), shared.router().gate().limit(),

@@ -1,5 +1,5 @@
 /**
- * Carries out administration for remote clients: {@link io.balsa.client.internal.admin.AdminDesk} at the port,
+ * Carries out administration for remote clients: {@link io.balsa.client.internal.admin.AdminHandler} at the port,
  * {@link io.balsa.client.internal.admin.AdminCalls} at the client. No API: any part may change.
  *
  * <p>What may take long is a <i>job</i> at one member, under a number that the client draws. A repeated request waits

@@ -17,7 +17,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Levels;
 
 /** Answers an operator's requests at the node that leads. Calls may wait as long as the patience. */
-public final class LeaderDesk {
+public final class LeaderHandler {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Supplier<RaftStatus> status;
@@ -45,7 +45,7 @@ public final class LeaderDesk {
     }
 
     /** Takes three methods of a {@link io.balsa.raft.RaftNode}, or of what stands for one. */
-    public LeaderDesk(Supplier<RaftStatus> status, BiFunction<Change, Duration, ChangeOutcome> changes,
+    public LeaderHandler(Supplier<RaftStatus> status, BiFunction<Change, Duration, ChangeOutcome> changes,
                       BiFunction<OptionalInt, Duration, Optional<String>> handOvers, Duration patience) {
         this.status = status;
         this.changes = changes;

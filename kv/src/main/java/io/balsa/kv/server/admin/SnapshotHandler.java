@@ -23,7 +23,7 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
 /**
  * Answers one connection's requests about the snapshots of the node beside it. Not for several threads.
  */
-public final class SnapshotDesk implements AutoCloseable {
+public final class SnapshotHandler implements AutoCloseable {
     private static final int PIECE_BYTES = 1 << 20;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -38,7 +38,7 @@ public final class SnapshotDesk implements AutoCloseable {
     private long position;
 
     /** @param shared by all connections of the node */
-    public SnapshotDesk(Replica replica, ClientSnapshots shared, long requestDeadlineNs) {
+    public SnapshotHandler(Replica replica, ClientSnapshots shared, long requestDeadlineNs) {
         this.replica = replica;
         this.shared = shared;
         this.requestDeadlineNs = requestDeadlineNs;

@@ -17,15 +17,15 @@ import io.balsa.raft.spi.Codec;
 import org.junit.jupiter.api.Test;
 
 /** Batches of any length, as a client without a window for replies sends them. */
-class CommandDeskTest {
+class CommandHandlerTest {
     private static final String LARGE = "x".repeat(400_000);
 
     private final ScriptedMember member = new ScriptedMember(5, Codec.STRING);
     private final ServedGroup group =
         new ServedGroup(ScriptedMember.GROUP, 5, Duration.ofMillis(300), member::leadership, true, () -> 0, () -> 0);
 
-    CommandDeskTest() {
-        CommandDesk.serve(group, member, Codec.STRING, Codec.STRING);
+    CommandHandlerTest() {
+        CommandHandler.serve(group, member, Codec.STRING, Codec.STRING);
     }
 
     private CompletableFuture<Result> ask(PortOperation operation, byte[] body) {

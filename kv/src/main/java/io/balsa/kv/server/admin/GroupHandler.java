@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 import io.balsa.cli.group.Json;
-import io.balsa.cli.group.LeaderDesk;
-import io.balsa.cli.group.LeaderDesk.Verdict;
+import io.balsa.cli.group.LeaderHandler;
+import io.balsa.cli.group.LeaderHandler.Verdict;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Request;
@@ -13,21 +13,21 @@ import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.route.Router;
 
 /** Answers requests about the group's members and its leader, where the node beside it leads. */
-public final class GroupDesk {
-    private final LeaderDesk desk;
+public final class GroupHandler {
+    private final LeaderHandler handler;
     private final Router router;
 
     /** @param patience how long an answer may take; a change that takes longer goes on */
-    public GroupDesk(Replica replica, Router router, Duration patience) {
-        this.desk = new LeaderDesk(replica::status, replica::change, replica::handOver, patience);
+    public GroupHandler(Replica replica, Router router, Duration patience) {
+        this.handler = new LeaderHandler(replica::status, replica::change, replica::handOver, patience);
         this.router = router;
     }
 
     public KvReply answer(Request.OfGroup request) {
         final Verdict verdict = switch (request) {
-            case Request.OfGroup.Members members -> desk.list();
-            case Request.OfGroup.Alter alter -> desk.apply(alter.change());
-            case Request.OfGroup.MoveLeader move -> desk.handOver(move.to());
+            case Request.OfGroup.Members members -> handler.list();
+            case Request.OfGroup.Alter alter -> handler.apply(alter.change());
+            case Request.OfGroup.MoveLeader move -> handler.handOver(move.to());
         };
         return switch (verdict) {
             case Verdict.Done done -> new KvReply.Bulk(Json.write(done.members()).getBytes(StandardCharsets.UTF_8));

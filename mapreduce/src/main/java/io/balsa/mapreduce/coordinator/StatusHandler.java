@@ -27,7 +27,7 @@ import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.spi.Levels;
 
 /** Tells how jobs are: what the state says, and the times, which are this process's own. Any thread. */
-final class StatusDesk {
+final class StatusHandler {
     private static final String OLDER_WORKERS = "waits for a worker that knows level " + Levels.HADOOP_RULES
         + ", and the idle ones are older; restart them with this version";
     private static final String UNSHOWN = "the job's counters are left out, since they do not fit a message; use "
@@ -45,7 +45,7 @@ final class StatusDesk {
     private record Span(long beganNs, long endedNs) {
     }
 
-    StatusDesk(Leases leases) {
+    StatusHandler(Leases leases) {
         this.leases = leases;
     }
 

@@ -18,7 +18,7 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
 
 /** Answers the {@link AdminOperations} at one member. It has no thread and no clock. */
-public final class AdminDesk {
+public final class AdminHandler {
     private static final JobAnswer NOT_LEADING = JobAnswer.because(Verdict.UNDECIDED, "it has lost the lead");
 
     private final AdministeredMember member;
@@ -27,24 +27,25 @@ public final class AdminDesk {
     private final Jobs backups = new Jobs();
     private final Downloads downloads;
 
-    private AdminDesk(AdministeredMember member) {
+    private AdminHandler(AdministeredMember member) {
         this.member = member;
         downloads = new Downloads(member);
     }
 
     /** Adds administration to what a port offers for this member's group. */
-    public static AdminDesk serve(ServedGroup group, AdministeredMember member) {
-        final AdminDesk desk = new AdminDesk(member);
-        group.on(AdminOperations.STATUS, request -> desk.status())
-            .on(AdminOperations.SURVEY, request -> desk.afterRead(Reading.LEADER, index -> member.aside(desk::survey)))
-            .on(AdminOperations.CHANGE, job(desk.jobs, desk::change))
-            .on(AdminOperations.HAND_OVER, job(desk.jobs, desk::handOver))
-            .on(AdminOperations.SNAPSHOT, job(desk.jobs, request -> desk.snapshot()))
-            .on(AdminOperations.BACKUP_READ, request -> desk.readForBackup())
-            .on(AdminOperations.BACKUP_OPEN, job(desk.backups, desk::openBackup))
-            .on(AdminOperations.BACKUP_CHUNK, desk::chunk)
-            .on(AdminOperations.BACKUP_CLOSE, desk::closeBackup);
-        return desk;
+    public static AdminHandler serve(ServedGroup group, AdministeredMember member) {
+        final AdminHandler handler = new AdminHandler(member);
+        group.on(AdminOperations.STATUS, request -> handler.status())
+            .on(AdminOperations.SURVEY,
+                request -> handler.afterRead(Reading.LEADER, index -> member.aside(handler::survey)))
+            .on(AdminOperations.CHANGE, job(handler.jobs, handler::change))
+            .on(AdminOperations.HAND_OVER, job(handler.jobs, handler::handOver))
+            .on(AdminOperations.SNAPSHOT, job(handler.jobs, request -> handler.snapshot()))
+            .on(AdminOperations.BACKUP_READ, request -> handler.readForBackup())
+            .on(AdminOperations.BACKUP_OPEN, job(handler.backups, handler::openBackup))
+            .on(AdminOperations.BACKUP_CHUNK, handler::chunk)
+            .on(AdminOperations.BACKUP_CLOSE, handler::closeBackup);
+        return handler;
     }
 
     /** Closes the snapshots that clients are fetching. */
@@ -55,7 +56,7 @@ public final class AdminDesk {
     private static ServedGroup.Handler job(Jobs jobs, Function<JobRequest, CompletableFuture<JobAnswer>> begin) {
         return request -> {
             final JobRequest job = JobRequest.decode(request.body());
-            return jobs.await(job.job(), () -> begin.apply(job)).thenApply(AdminDesk::result);
+            return jobs.await(job.job(), () -> begin.apply(job)).thenApply(AdminHandler::result);
         };
     }
 

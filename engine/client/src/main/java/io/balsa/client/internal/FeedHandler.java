@@ -10,7 +10,7 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
 /** Answers clients' requests for the feed at a member. */
-public final class FeedDesk {
+public final class FeedHandler {
     /** A batch covers this much of the log at most, or one longer command. Either fits one message. */
     private static final int MOST_BYTES = 1 << 20;
     /** The member gathers all batches side by side, so a new request gets its share of this many bytes. */
@@ -20,13 +20,13 @@ public final class FeedDesk {
     private final LocalMember<?> member;
     private final Quota underWay = new Quota(MOST_REQUESTS);
 
-    private FeedDesk(LocalMember<?> member) {
+    private FeedHandler(LocalMember<?> member) {
         this.member = member;
     }
 
     /** Offers the feed for the group. */
     public static void serve(ServedGroup group, LocalMember<?> member) {
-        group.on(PortOperation.FEED, new FeedDesk(member)::handle);
+        group.on(PortOperation.FEED, new FeedHandler(member)::handle);
     }
 
     private CompletableFuture<Result> handle(PortRequest request) {

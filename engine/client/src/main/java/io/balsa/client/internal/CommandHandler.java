@@ -17,7 +17,7 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
 /** Submits the commands of clients' streams at a member. The group's state keeps their order. */
-public final class CommandDesk<R extends @Nullable Object> {
+public final class CommandHandler<R extends @Nullable Object> {
     /** In election timeouts: an election and the repetition after it fit, and the client has asked others by then. */
     private static final int PATIENCE = 4;
     /** A request about a session outlives its caller, so that the session is given back. */
@@ -37,7 +37,7 @@ public final class CommandDesk<R extends @Nullable Object> {
     private final Quota underWay;
     private final ReplySizes sizes = new ReplySizes();
 
-    private CommandDesk(LocalMember<R> member, Codec<?> commands, Codec<R> replies) {
+    private CommandHandler(LocalMember<R> member, Codec<?> commands, Codec<R> replies) {
         this.member = member;
         this.commands = commands;
         this.replies = replies;
@@ -50,9 +50,9 @@ public final class CommandDesk<R extends @Nullable Object> {
     /** Offers streams for the group. A command reaches the log only if {@code commands} decodes it to a value. */
     public static <R extends @Nullable Object> void serve(ServedGroup group, LocalMember<R> member, Codec<?> commands,
                                                           Codec<R> replies) {
-        final CommandDesk<R> desk = new CommandDesk<>(member, commands, replies);
-        group.on(PortOperation.OPEN_STREAM, desk::open).on(PortOperation.SUBMIT, desk::submit)
-            .on(PortOperation.CLOSE_STREAM, desk::close);
+        final CommandHandler<R> handler = new CommandHandler<>(member, commands, replies);
+        group.on(PortOperation.OPEN_STREAM, handler::open).on(PortOperation.SUBMIT, handler::submit)
+            .on(PortOperation.CLOSE_STREAM, handler::close);
     }
 
     /** Tells the clients of a group without streams what its port lacks. */
@@ -96,7 +96,7 @@ public final class CommandDesk<R extends @Nullable Object> {
         final long session = StreamMessages.readOpened(request.body()).session();
         sizes.forget(session);
         return underWay.left() <= 0 ? completedFuture(Result.overloaded(BUSY))
-            : underWay.hold(1, () -> member.closeSession(session, FOR_A_SESSION)).thenApply(CommandDesk::closed);
+            : underWay.hold(1, () -> member.closeSession(session, FOR_A_SESSION)).thenApply(CommandHandler::closed);
     }
 
     private static Result closed(SubmitOutcome<Long> outcome) {

@@ -13,7 +13,7 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
 /** Answers clients' queries at a member, and refuses those that would wait for more than half of their time. */
-public final class QueryDesk {
+public final class QueryHandler {
     /** The member's own reads wait behind so many functions at most. */
     private static final int MOST_QUERIES = 4096;
     private static final Result TOO_LATE = Result.overloaded("the query has waited too long for its turn");
@@ -29,7 +29,7 @@ public final class QueryDesk {
     private long unwatchedRanNs;
 
     /** Offers queries for the group. */
-    public QueryDesk(ServedGroup group, LocalMember<?> member) {
+    public QueryHandler(ServedGroup group, LocalMember<?> member) {
         this.group = group;
         this.member = member;
         pace = new QueryPace(group::nowNs);
