@@ -25,6 +25,7 @@
     <module>transport-aeron</module>
     <module>engine/node</module>
     <module>engine/monitor</module>
+    <module>engine/admin</module>
     <module>engine/cli</module>
     <module>engine/tests</module>
     <module>engine/typed</module>
@@ -122,6 +123,7 @@
       <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>

@@ -24,6 +24,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-redis</artifactId></dependency>

@@ -37,6 +37,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

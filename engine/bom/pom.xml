@@ -33,6 +33,7 @@
       <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId><version>${project.version}</version></dependency>

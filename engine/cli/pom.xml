@@ -17,9 +17,8 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
   </dependencies>
 </project>

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.Newcomer;
+import io.balsa.admin.Json;
+import io.balsa.admin.Newcomer;
 import io.balsa.kv.client.CallException;
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.client.GroupCalls;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
+import io.balsa.admin.Addresses;
 import io.balsa.aeron.Endpoint;
-import io.balsa.cli.group.Addresses;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.Protection;
 import io.balsa.kv.server.RespServer;

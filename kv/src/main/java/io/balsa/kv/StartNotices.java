@@ -3,7 +3,7 @@ package io.balsa.kv;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.cli.group.DirectoryNotices;
+import io.balsa.admin.DirectoryNotices;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.spi.Storage;

@@ -3,7 +3,7 @@ package io.balsa.cli;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.balsa.cli.group.Group;
+import io.balsa.admin.Group;
 import io.balsa.node.GroupMembers;
 import picocli.CommandLine;
 import picocli.CommandLine.IFactory;

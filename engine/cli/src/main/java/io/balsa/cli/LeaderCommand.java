@@ -2,7 +2,7 @@ package io.balsa.cli;
 
 import java.util.OptionalInt;
 
-import io.balsa.cli.group.Json;
+import io.balsa.admin.Json;
 import io.balsa.node.GroupMembers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -3,8 +3,8 @@ package io.balsa.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.cli.group.Group;
-import io.balsa.cli.group.Json;
+import io.balsa.admin.Group;
+import io.balsa.admin.Json;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
 import io.balsa.raft.spi.Levels;

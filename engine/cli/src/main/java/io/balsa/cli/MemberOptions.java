@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.balsa.admin.Newcomer;
 import io.balsa.aeron.AeronConfig;
-import io.balsa.cli.group.Newcomer;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.Change;
 import io.balsa.raft.spi.Storage;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.balsa.cli.group.NodeStatus;
-import io.balsa.cli.group.StatusAnswer;
+import io.balsa.admin.NodeStatus;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Option;
 

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.admin.DirectoryNotices;
+import io.balsa.admin.Json;
+import io.balsa.admin.NodeStatus;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.SealStatus;
-import io.balsa.cli.group.DirectoryNotices;
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.NodeStatus;
-import io.balsa.cli.group.StatusAnswer;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Storage;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-import io.balsa.cli.group.NodeStatus;
-import io.balsa.cli.group.StatusAnswer;
+import io.balsa.admin.NodeStatus;
+import io.balsa.admin.StatusAnswer;
 import org.junit.jupiter.api.Test;
 
 final class ClusterHealthTest {

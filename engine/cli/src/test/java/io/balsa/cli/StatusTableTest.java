@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.cli.group.StatusAnswer;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;
 

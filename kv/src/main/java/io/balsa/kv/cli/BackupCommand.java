@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.BackupPipes;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.UsageException;
-import io.balsa.cli.group.StatusAnswer;
 import io.balsa.kv.Backup;
 import io.balsa.kv.RestoredCluster;
 import io.balsa.node.ExitStatus;

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.balsa.admin.Group;
 import io.balsa.cli.GroupOptions;
 import io.balsa.cli.UsageException;
-import io.balsa.cli.group.Group;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvGroup;

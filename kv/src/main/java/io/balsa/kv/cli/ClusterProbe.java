@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+import io.balsa.admin.NodeStatus;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.UsageException;
-import io.balsa.cli.group.NodeStatus;
-import io.balsa.cli.group.StatusAnswer;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-import io.balsa.cli.group.NodeStatus;
+import io.balsa.admin.NodeStatus;
 import io.balsa.kv.KvException;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.resp.HostPort;

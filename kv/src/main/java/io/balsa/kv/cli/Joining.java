@@ -1,6 +1,6 @@
 package io.balsa.kv.cli;
 
-import io.balsa.cli.group.Newcomer;
+import io.balsa.admin.Newcomer;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.node.GroupMembers;
 

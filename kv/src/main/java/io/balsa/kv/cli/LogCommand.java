@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.balsa.cli.group.OptionNames;
+import io.balsa.admin.OptionNames;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.LogVerify;

@@ -1,7 +1,7 @@
 package io.balsa.kv.cli;
 
+import io.balsa.admin.OptionNames;
 import io.balsa.cli.UrlPasswords;
-import io.balsa.cli.group.OptionNames;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Writes messages to stderr, one line each; stdout carries only results. */

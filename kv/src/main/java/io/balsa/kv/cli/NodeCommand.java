@@ -9,14 +9,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
 
+import io.balsa.admin.Newcomer;
+import io.balsa.admin.OptionNames;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
 import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberOptions;
 import io.balsa.cli.UsageException;
-import io.balsa.cli.group.Newcomer;
-import io.balsa.cli.group.OptionNames;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;

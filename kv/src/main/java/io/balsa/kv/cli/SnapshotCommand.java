@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
-import io.balsa.cli.group.OptionNames;
+import io.balsa.admin.OptionNames;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 import io.balsa.mmap.MembershipText;

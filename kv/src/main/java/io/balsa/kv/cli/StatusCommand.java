@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.balsa.admin.NodeStatus;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.StatusReport;
-import io.balsa.cli.group.NodeStatus;
-import io.balsa.cli.group.StatusAnswer;
 import io.balsa.kv.KvException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

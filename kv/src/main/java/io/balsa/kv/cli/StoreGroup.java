@@ -2,7 +2,7 @@ package io.balsa.kv.cli;
 
 import java.util.OptionalInt;
 
-import io.balsa.cli.group.Group;
+import io.balsa.admin.Group;
 import io.balsa.kv.KvGroup;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-import io.balsa.cli.group.ChangeWords;
+import io.balsa.admin.ChangeWords;
 import io.balsa.raft.Change;
 
 /** The requests about a group's members and its leader as words, in both directions. */

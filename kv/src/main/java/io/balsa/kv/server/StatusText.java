@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import io.balsa.cli.group.Hindrance;
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.NodeStatus;
+import io.balsa.admin.Hindrance;
+import io.balsa.admin.Json;
+import io.balsa.admin.NodeStatus;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.RaftMetrics;

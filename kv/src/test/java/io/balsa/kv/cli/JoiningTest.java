@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-import io.balsa.cli.group.Newcomer;
+import io.balsa.admin.Newcomer;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.spi.Durability;

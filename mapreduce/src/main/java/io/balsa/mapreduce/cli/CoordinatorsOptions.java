@@ -3,8 +3,8 @@ package io.balsa.mapreduce.cli;
 import java.time.Duration;
 import java.util.function.Function;
 
+import io.balsa.admin.Group;
 import io.balsa.cli.GroupOptions;
-import io.balsa.cli.group.Group;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.node.GroupMembers;
 import picocli.CommandLine.Mixin;

@@ -2,6 +2,7 @@ package io.balsa.mapreduce.cli;
 
 import java.time.Duration;
 
+import io.balsa.admin.OptionNames;
 import io.balsa.cli.AmountConverters;
 import io.balsa.cli.CompletionCommand;
 import io.balsa.cli.GroupOptions;
@@ -11,7 +12,6 @@ import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
 import io.balsa.cli.UrlPasswords;
 import io.balsa.cli.UsageException;
-import io.balsa.cli.group.OptionNames;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.worker.Carriers;

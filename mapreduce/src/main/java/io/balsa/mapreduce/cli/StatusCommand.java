@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
+import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.Endpoint;
 import io.balsa.cli.StatusReport;
 import io.balsa.cli.StatusTable;
-import io.balsa.cli.group.StatusAnswer;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import io.balsa.cli.group.Json;
+import io.balsa.admin.Json;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;

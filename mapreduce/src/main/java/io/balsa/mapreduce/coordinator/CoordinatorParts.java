@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import io.balsa.cli.group.Addresses;
+import io.balsa.admin.Addresses;
 import io.balsa.mapreduce.wire.MessageHeaderDecoder;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;

@@ -8,12 +8,12 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.balsa.admin.ChangeWords;
+import io.balsa.admin.Json;
+import io.balsa.admin.LeaderHandler;
+import io.balsa.admin.LeaderHandler.Verdict;
+import io.balsa.admin.NodeStatus;
 import io.balsa.aeron.RequestHandler;
-import io.balsa.cli.group.ChangeWords;
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.LeaderHandler;
-import io.balsa.cli.group.LeaderHandler.Verdict;
-import io.balsa.cli.group.NodeStatus;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AnswerCodec;
 import io.balsa.mapreduce.wire.GroupMessages;

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.admin.ChangeWords;
+import io.balsa.admin.Json;
+import io.balsa.admin.LeaderHandler.Verdict;
 import io.balsa.aeron.Endpoint;
-import io.balsa.cli.group.ChangeWords;
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.LeaderHandler.Verdict;
 import io.balsa.node.GroupMembers;
 
 /**

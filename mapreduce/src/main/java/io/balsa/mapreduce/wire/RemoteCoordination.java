@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import io.balsa.admin.Group;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import io.balsa.aeron.internal.Failover;
-import io.balsa.cli.group.Group;
-import io.balsa.cli.group.StatusAnswer;
 import io.balsa.raft.spi.TransportException;
 
 /**

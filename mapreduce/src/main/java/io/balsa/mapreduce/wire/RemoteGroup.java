@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 
-import io.balsa.cli.group.Group;
-import io.balsa.cli.group.LeaderHandler.Verdict;
+import io.balsa.admin.Group;
+import io.balsa.admin.LeaderHandler.Verdict;
 import io.balsa.mapreduce.wire.GroupMessages.Outcome;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;

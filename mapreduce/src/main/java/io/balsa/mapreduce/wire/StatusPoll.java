@@ -15,10 +15,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.admin.NodeStatus;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
-import io.balsa.cli.group.NodeStatus;
-import io.balsa.cli.group.StatusAnswer;
 
 /** Asks coordinators for their status, all at once, and also the members that their answers name. For one use. */
 final class StatusPoll {

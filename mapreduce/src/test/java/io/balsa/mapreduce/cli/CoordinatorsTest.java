@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.balsa.admin.Json;
+import io.balsa.admin.Newcomer;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.Newcomer;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
 import io.balsa.mapreduce.wire.Ended;

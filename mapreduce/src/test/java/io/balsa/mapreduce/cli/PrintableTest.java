@@ -2,7 +2,7 @@ package io.balsa.mapreduce.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.balsa.cli.group.Json;
+import io.balsa.admin.Json;
 import org.junit.jupiter.api.Test;
 
 class PrintableTest {

@@ -6,11 +6,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
+import io.balsa.admin.Json;
+import io.balsa.admin.NodeStatus;
+import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.SealStatus;
 import io.balsa.cli.StatusReport;
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.NodeStatus;
-import io.balsa.cli.group.StatusAnswer;
 import io.balsa.client.Admin;
 import io.balsa.client.AdminException;
 import io.balsa.client.BalsaClient;

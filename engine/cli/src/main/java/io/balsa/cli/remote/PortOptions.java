@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
+import io.balsa.admin.Group;
 import io.balsa.aeron.ClientKey;
 import io.balsa.cli.GroupOptions;
 import io.balsa.cli.UsageException;
-import io.balsa.cli.group.Group;
 import io.balsa.client.Admin;
 import io.balsa.client.BalsaClient;
 import io.balsa.node.GroupMembers;

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
+import io.balsa.admin.Group;
 import io.balsa.cli.UsageException;
-import io.balsa.cli.group.Group;
 import io.balsa.client.Admin;
 import io.balsa.client.AdminException;
 import io.balsa.node.GroupMembers;

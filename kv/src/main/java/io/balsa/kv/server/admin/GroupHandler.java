@@ -3,9 +3,9 @@ package io.balsa.kv.server.admin;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-import io.balsa.cli.group.Json;
-import io.balsa.cli.group.LeaderHandler;
-import io.balsa.cli.group.LeaderHandler.Verdict;
+import io.balsa.admin.Json;
+import io.balsa.admin.LeaderHandler;
+import io.balsa.admin.LeaderHandler.Verdict;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Request;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-import io.balsa.cli.group.NodeStatus;
+import io.balsa.admin.NodeStatus;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-import io.balsa.cli.group.OptionNames;
+import io.balsa.admin.OptionNames;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.SnapshotReply;

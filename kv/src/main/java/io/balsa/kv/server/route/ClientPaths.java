@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.cli.group.Hindrance;
+import io.balsa.admin.Hindrance;
 import io.balsa.kv.resp.TlsContext;
 
 /** Tells what this node knows to be in the way of clients: to itself, on to the leader, and to its followers. */

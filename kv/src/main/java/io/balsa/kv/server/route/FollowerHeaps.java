@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.balsa.cli.group.NodeStatus;
+import io.balsa.admin.NodeStatus;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.gson.JsonParseException;
-import io.balsa.cli.group.NodeStatus;
+import io.balsa.admin.NodeStatus;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.RespConnection;
 

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.cli.group.Hindrance;
+import io.balsa.admin.Hindrance;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-import io.balsa.cli.group.NodeStatus;
+import io.balsa.admin.NodeStatus;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 import io.balsa.kv.resp.Connector;

@@ -1,4 +1,4 @@
-package io.balsa.cli.group;
+package io.balsa.admin;
 
 import java.util.List;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.balsa.cli.group;
+package io.balsa.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;

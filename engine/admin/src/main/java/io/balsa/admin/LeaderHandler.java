@@ -1,4 +1,4 @@
-package io.balsa.cli.group;
+package io.balsa.admin;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -46,7 +46,7 @@ public final class LeaderHandler {
 
     /** Takes three methods of a {@link io.balsa.raft.RaftNode}, or of what stands for one. */
     public LeaderHandler(Supplier<RaftStatus> status, BiFunction<Change, Duration, ChangeOutcome> changes,
-                      BiFunction<OptionalInt, Duration, Optional<String>> handOvers, Duration patience) {
+                         BiFunction<OptionalInt, Duration, Optional<String>> handOvers, Duration patience) {
         this.status = status;
         this.changes = changes;
         this.handOvers = handOvers;

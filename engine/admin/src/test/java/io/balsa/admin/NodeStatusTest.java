@@ -1,4 +1,4 @@
-package io.balsa.cli.group;
+package io.balsa.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

@@ -1,4 +1,4 @@
-package io.balsa.cli.group;
+package io.balsa.admin;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
