@@ -42,8 +42,8 @@ import io.balsa.kv.server.net.WebPages;
 import io.balsa.kv.server.pubsub.Channels;
 import io.balsa.kv.server.pubsub.LeaderWatch;
 import io.balsa.kv.server.route.ClientPaths;
-import io.balsa.kv.server.route.Couriers;
 import io.balsa.kv.server.route.FollowerHeaps;
+import io.balsa.kv.server.route.Forwarder;
 import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.kv.server.route.LeaderPath;
 import io.balsa.kv.server.route.Router;
@@ -93,10 +93,10 @@ public final class RespServer implements AutoCloseable {
 
     /** Pairs a socket loop with the reads that its connections share. */
     private record Loop(SocketLoop sockets, SharedReads reads) {
-        Loop(String name, SharedReads reads, Couriers couriers) {
+        Loop(String name, SharedReads reads, Forwarder forwarder) {
             this(new SocketLoop(name, () -> {
                 reads.ask();
-                couriers.dispatch();
+                forwarder.dispatch();
             }), reads);
         }
     }
@@ -139,7 +139,7 @@ public final class RespServer implements AutoCloseable {
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.loops =
             IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
-                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.couriers())).toList();
+                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.forwarder())).toList();
         // Not virtual: the connections may have work for every carrier.
         this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
         this.idleLook = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);

@@ -15,7 +15,7 @@ import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.net.ClientSocket;
-import io.balsa.kv.server.route.Router;
+import io.balsa.kv.server.route.Forwarder;
 import io.balsa.kv.server.route.Upstream;
 import io.balsa.kv.server.route.Upstreams;
 import io.balsa.raft.Leadership;
@@ -98,7 +98,7 @@ public final class ReplicationWait {
     private Optional<Progress> progress() {
         final Leadership known = replica.leadership();
         if (!known.leads()) {
-            return Router.clientAddress(known).flatMap(leader -> progressAt(known.leaderId(), leader));
+            return Forwarder.leaderAddress(known).flatMap(leader -> progressAt(known.leaderId(), leader));
         }
         final RaftStatus status = replica.status();
         return status.role() != Role.LEADER ? Optional.empty() : Optional.of(new Progress(status.term(),

@@ -12,7 +12,7 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest.Sentinel;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.net.Response;
-import io.balsa.kv.server.route.Router;
+import io.balsa.kv.server.route.Forwarder;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
 
@@ -41,7 +41,7 @@ public final class SentinelCommands {
 
     /** Returns where clients reach the leader, which may be the node at {@code self}. */
     public static Optional<HostPort> leader(Leadership known, HostPort self) {
-        return known.leads() ? Optional.of(self) : Router.clientAddress(known);
+        return known.leads() ? Optional.of(self) : Forwarder.leaderAddress(known);
     }
 
     /** Names a member with 40 hexadecimal digits. */

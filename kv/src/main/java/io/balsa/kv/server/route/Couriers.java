@@ -24,7 +24,7 @@ import io.balsa.kv.store.Caller;
  * they wait for no commit. A courier repeats nothing: the client's {@link Pipeline} does, on a connection of its own.
  * For any thread.
  */
-public final class Couriers {
+final class Couriers {
     /** Of one kind. More would shorten the wait for a trip, and make the trips smaller and dearer. */
     private static final int USUAL_COURIERS = 2;
     /** So many where trips are slow, as to a distant leader; the further ones leave some time apart. */
@@ -75,8 +75,8 @@ public final class Couriers {
         hasNews = true;
     }
 
-    /** Sends what waits, as far as couriers are free. A socket loop calls this after each turn. Does not wait. */
-    public void dispatch() {
+    /** Sends what waits, as far as couriers are free. Does not wait. */
+    void dispatch() {
         if (hasNews) {
             startCouriers();
         }

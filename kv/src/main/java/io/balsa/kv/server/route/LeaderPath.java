@@ -69,7 +69,7 @@ public final class LeaderPath {
         if (known.leads()) {
             isUnproven = false;
         }
-        final Optional<HostPort> address = Router.clientAddress(known);
+        final Optional<HostPort> address = Forwarder.leaderAddress(known);
         if (address.isPresent() && last.filter(trial -> trial.address.equals(address.get()) && trial.fault.isEmpty()
             && nowNs - trial.atNs < SOUND_FOR_NS).isEmpty()) {
             last = Optional.of(new Trial(address.get(), nowNs, attempt(known.leaderId(), address.get(), nowNs)));
@@ -78,7 +78,7 @@ public final class LeaderPath {
 
     /** Returns what the last look found on the way to the present leader. For any thread; does not wait. */
     public Optional<Fault> fault() {
-        final Optional<HostPort> address = Router.clientAddress(replica.leadership());
+        final Optional<HostPort> address = Forwarder.leaderAddress(replica.leadership());
         return last.filter(trial -> address.equals(Optional.of(trial.address))).flatMap(Trial::fault);
     }
 

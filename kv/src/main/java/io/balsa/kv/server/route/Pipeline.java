@@ -9,9 +9,9 @@ import java.util.concurrent.locks.LockSupport;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.server.route.Forwarder.LastRound;
 import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
-import io.balsa.kv.server.route.Router.LastRound;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Effects;
 
@@ -145,9 +145,10 @@ public final class Pipeline {
         if (!asks) {
             return;
         }
-        final Route way = direct || router.servesHere(reads.needed()) ? here : router.shared(slots, caller, deadlineNs);
+        final Route way = direct || router.servesHere(reads.needed()) ? here
+            : router.forwarder().shared(slots, caller, deadlineNs);
         if (way != null && (!way.equals(here) || takeRoom(slots, false))) {
-            sharedWay = way instanceof SharedRoute ? way : null;
+            sharedWay = way.equals(here) ? null : way;
             numberFrom(slots, 0);
             submit(way, slots, 0);
             way.flush();

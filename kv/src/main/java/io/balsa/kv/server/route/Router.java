@@ -1,10 +1,7 @@
 package io.balsa.kv.server.route;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 
@@ -13,7 +10,7 @@ import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.server.Replica;
-import io.balsa.kv.store.Caller;
+import io.balsa.kv.server.route.Forwarder.LastRound;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Footprint;
 import io.balsa.kv.store.KvStateMachine;
@@ -23,40 +20,24 @@ import io.balsa.raft.spi.Levels;
 
 /** Finds who leads, and the way there. For any thread. */
 public final class Router {
-    /** A machine that is gone refuses no connection: somebody else may lead while it is waited for. */
-    private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-
     private final Replica replica;
     private final KvStateMachine machine;
-    private final Upstreams upstreams;
     private final GrowthGate gate;
     private final LevelGate levels;
     private final ScriptCalls scripts = new ScriptCalls();
     private final Trials trials;
-    private final Couriers couriers;
+    private final Forwarder forwarder;
     private final KeyWaiters waiters = new KeyWaiters();
     private volatile boolean usersAreConfirmed = true;
-
-    /** Says how the last round of a batch ended. */
-    enum LastRound {
-        /** There was none, or it went well. */
-        FINE,
-        /** A new leader may be slow to answer. */
-        REFUSED,
-        /** An answer did not come, so the leader may be too slow for a receipt. */
-        LOST
-    }
 
     public Router(Replica replica, KvStateMachine machine, Upstreams upstreams) {
         this.replica = replica;
         this.machine = machine;
-        this.upstreams = upstreams;
         this.gate = new GrowthGate(machine);
         this.levels = new LevelGate(replica, machine);
         this.trials = new Trials(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
             new TrialThread());
-        this.couriers =
-            new Couriers(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
+        this.forwarder = new Forwarder(replica, machine, upstreams);
         machine.listen(waiters);
     }
 
@@ -69,8 +50,8 @@ public final class Router {
         scripts.askNodeBy(answers);
     }
 
-    public Couriers couriers() {
-        return couriers;
+    public Forwarder forwarder() {
+        return forwarder;
     }
 
     public KeyWaiters waiters() {
@@ -152,57 +133,12 @@ public final class Router {
         if (serves(known, reads.needed()) || replica.hasFailed()) {
             return Optional.of(local);
         }
-        return remote(known, reads.room(), last, false, deadlineNs);
-    }
-
-    /** Returns the way by which a batch goes to the leader with those of others, or null. Does not wait. */
-    Route shared(List<Slot> slots, Caller caller, long deadlineNs) {
-        final Leadership known = replica.leadership();
-        if (known.level() < Levels.SHARED_FORWARDING || !known.hasLeader()
-            || !SharedRoute.takes(slots, machine.view())) {
-            return null;
-        }
-        final Route way = new SharedRoute(couriers, upstreams.replies(), deadlineNs);
-        way.actFor(caller);
-        return way;
-    }
-
-    private Optional<Route> remote(Leadership known, ReplyRoom room, LastRound last, boolean isShared,
-                                   long deadlineNs) {
-        final Optional<HostPort> address = clientAddress(known);
-        if (address.isEmpty()) {
-            return Optional.empty();
-        }
-        final int leader = known.leaderId();
-        final BooleanSupplier stillLeads = () -> replica.leadership().leaderId() == leader;
-        try {
-            final long answerByNs = Math.min(deadlineNs, System.nanoTime() + CONNECT_NS);
-            final boolean anew = last != LastRound.FINE;
-            final Upstream upstream = anew
-                ? upstreams.borrowPatiently(leader, address.get(), stillLeads, last != LastRound.LOST, deadlineNs)
-                : upstreams.borrow(leader, address.get(), answerByNs, deadlineNs);
-            final RemoteRoute remote = new RemoteRoute(upstreams, upstream, leader, address.get(), room, stillLeads);
-            if (anew) {
-                remote.expectDelay();
-            }
-            if (isShared) {
-                remote.share();
-            }
-            return Optional.of(remote);
-        } catch (IOException e) {
-            return Optional.of(new ClosedRoute("the leader " + e.getMessage()));
-        }
+        return forwarder.route(known, reads.room(), last, deadlineNs);
     }
 
     /** Returns the refusal that tells a client where the leader is, as far as this node knows. */
     public KvReply.Failure notLeader() {
         return new KvReply.Failure(KvReply.Code.NOTLEADER,
-            clientAddress(replica.leadership()).map(HostPort::toString).orElse("?"));
-    }
-
-    /** Returns where clients reach the leader, if that is another node. */
-    public static Optional<HostPort> clientAddress(Leadership known) {
-        return known.leads() || known.address().isEmpty() ? Optional.empty()
-            : Optional.of(HostPort.parse(known.address()));
+            Forwarder.leaderAddress(replica.leadership()).map(HostPort::toString).orElse("?"));
     }
 }
