@@ -62,7 +62,7 @@ public final class Work {
     }
 
     /** Returns the work of a script, which may read more at once than a client. */
-    public static Work ofTrial(long mostSteps, long mostBytes) {
+    public static Work ofScriptRun(long mostSteps, long mostBytes) {
         return new Work(mostSteps, mostBytes, Long.MAX_VALUE, bytes -> true);
     }
 

@@ -254,8 +254,8 @@ public final class RespServer implements AutoCloseable {
         path.begin(electionTimeout);
         Thread.ofVirtual().name("resp-leader").start(() -> {
             while (!closed) {
-                path.look(System.nanoTime());
-                LockSupport.parkNanos(path.awaitsFirstTrial() ? LEADER_AWAITED_NS : FIRST_LOOK_NS);
+                path.poll(System.nanoTime());
+                LockSupport.parkNanos(path.awaitsFirstProbe() ? LEADER_AWAITED_NS : FIRST_LOOK_NS);
             }
         });
     }

@@ -41,7 +41,7 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         };
     }
 
-    /** Returns the first of the {@link Levels} that has all its parts. A {@link Trial} checks a script's calls. */
+    /** Returns the first of the {@link Levels} that has all its parts. A {@link ScriptRun} checks a script's calls. */
     public int level() {
         return switch (op) {
             case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL -> Levels.FIRST;
@@ -87,12 +87,12 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
 
     /** Tells whether the leader runs it first, and the log gets its {@link Effects}. */
     public boolean runsAtLeader() {
-        return needs(Needs.TRIAL);
+        return needs(Needs.LEADER_RUN);
     }
 
     /** Tells whether a view can answer it, without the log. */
     public boolean isLook() {
-        return isRead() && op != OpCode.TRANSACTION && !needs(Needs.TIME | Needs.TRIAL);
+        return isRead() && op != OpCode.TRANSACTION && !needs(Needs.TIME | Needs.LEADER_RUN);
     }
 
     byte[] key() {

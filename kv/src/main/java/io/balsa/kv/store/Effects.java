@@ -15,8 +15,8 @@ import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Holds what a {@link Trial} has read, written and answered. A member executes the writes if what was read still holds
- * at the entry's place in the log, which makes the script atomic and linearizable there.
+ * Holds what a {@link ScriptRun} has read, written and answered. A member executes the writes if what was read
+ * still holds at the entry's place in the log, which makes the script atomic and linearizable there.
  *
  * <p>The arguments of its command are pieces of one stream, in the words of {@link KvSnapshot}:
  * <pre>
@@ -32,7 +32,7 @@ import io.balsa.raft.spi.Levels;
  * @param time          that the script has read and the writes are executed at, or {@link #ANY}: that of the entry
  * @param latest        the cluster time after which {@code time} is too old, or a listed key has expired
  * @param dateAhead     the {@link Moment#dateAhead} of the trial; absent while the store has no date
- * @param predicted     keys that entries under way had changed, and that must hold what the {@link Forecast} showed;
+ * @param predicted     keys that entries under way had changed, and that must hold the value that the script saw;
  *                      none below {@link Levels#PIPELINED_SCRIPTS}
  */
 public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long written, long time,

@@ -16,7 +16,7 @@ import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Executes commands on a draft. A command that fails leaves the draft as it was. */
-sealed class Execution permits Trial {
+sealed class Execution permits ScriptRun {
     private static final System.Logger LOG = GuardedLogger.of(Execution.class);
     private static final KvReply.Failure TOO_LONG = KvReply.Failure.error("the reply would pass " + Limits.REPLY_BYTES
         + " bytes, " + Limits.REPLY_VALUES + " values or " + Limits.REPLY_DEPTH + " nested arrays; nothing was "

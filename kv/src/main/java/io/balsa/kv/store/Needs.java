@@ -22,8 +22,8 @@ public final class Needs {
     public static final long MEMORY = 4;
     /** The present time, which only the log brings. */
     public static final long TIME = 8;
-    /** A {@link Trial} at the leader. */
-    public static final long TRIAL = 16;
+    /** A {@link ScriptRun} at the leader. */
+    public static final long LEADER_RUN = 16;
     /** Work or a reply that may grow with the state. */
     public static final long EFFORT = 32;
 
@@ -81,7 +81,7 @@ public final class Needs {
                 throw arity(name);
             }
             final boolean writes = isOfCache ? CommandTable.name(words.get(1)).equals("FLUSH") : !name.endsWith("_RO");
-            return TRIAL | READ_RIGHT | (writes ? WRITE_RIGHT : 0);
+            return LEADER_RUN | READ_RIGHT | (writes ? WRITE_RIGHT : 0);
         }
         final CommandSpec spec = CommandTable.find(name);
         if (spec == null) {
@@ -92,7 +92,7 @@ public final class Needs {
         }
         spec.keys(words.subList(1, words.size())).forEach(Needs::checkKey);
         return (spec.has(Trait.WRITES) ? WRITE_RIGHT : READ_RIGHT) | (spec.has(Trait.GROWS) ? MEMORY : 0)
-            | (spec.has(Trait.SHOWS_TIME) ? TIME : 0) | (spec.has(Trait.AMPLIFIES) ? TRIAL : 0)
+            | (spec.has(Trait.SHOWS_TIME) ? TIME : 0) | (spec.has(Trait.AMPLIFIES) ? LEADER_RUN : 0)
             | (spec.effort() != Effort.LOOKS_UP || takesMany(spec, words) ? EFFORT : 0);
     }
 

@@ -11,7 +11,7 @@ import io.balsa.kv.data.StringValue;
 
 /** Notes what the commands on a draft have read of the view below it. */
 final class TracedDraft extends Draft {
-    private final Forecast forecast;
+    private final SpeculativeState state;
     private final KvView base;
     private final SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     private long keyBytes;
@@ -25,27 +25,27 @@ final class TracedDraft extends Draft {
     private boolean metExpiry;
     private boolean metTime;
 
-    TracedDraft(Forecast forecast, long seed) {
-        super(forecast.view(), forecast.view().revision() + 1, seed);
-        this.forecast = forecast;
-        this.base = forecast.view();
+    TracedDraft(SpeculativeState state, long seed) {
+        super(state.view(), state.view().revision() + 1, seed);
+        this.state = state;
+        this.base = state.view();
     }
 
     /** Returns the keys that were read and that no entry under way has set, with their revisions in the view. */
     List<KeyRevision> read() {
-        return readAll ? List.of() : keys.stream().filter(key -> !forecast.hasChanged(key))
+        return readAll ? List.of() : keys.stream().filter(key -> !state.hasChanged(key))
             .map(key -> new KeyRevision(key, base.revision(key))).toList();
     }
 
     /** Returns the other keys that were read, with what they hold in the view. */
     List<KeyContent> predicted() {
-        return keys.stream().filter(forecast::hasChanged).map(key -> KeyContent.of(key, base.item(key), readExpiry))
+        return keys.stream().filter(state::hasChanged).map(key -> KeyContent.of(key, base.item(key), readExpiry))
             .toList();
     }
 
     /** Returns how many bytes the digests of {@link #predicted} read. A collection keeps its digest up to date. */
     long digestedBytes() {
-        return keys.stream().filter(forecast::hasChanged)
+        return keys.stream().filter(state::hasChanged)
             .mapToLong(key -> base.item(key).value() instanceof StringValue string ? string.bytes().length : 0).sum();
     }
 
@@ -57,7 +57,7 @@ final class TracedDraft extends Draft {
 
     private boolean hasPredictedLifetime(byte[] key) {
         final Item item = base.item(key);
-        final Item applied = forecast.applied().item(key);
+        final Item applied = state.applied().item(key);
         return item != null && item.expiresAt() != NEVER && !base.moment().isDated(item.expiresAt())
             && (applied == null || applied.expiresAt() != item.expiresAt());
     }
@@ -129,7 +129,7 @@ final class TracedDraft extends Draft {
             throw new CommandException("this key gets its revision when the script or transaction that has changed it "
                 + "is committed; ask afterwards");
         }
-        if (revision > forecast.applied().revision()) {
+        if (revision > state.applied().revision()) {
             predictedRevision = key;
         }
         return revision;

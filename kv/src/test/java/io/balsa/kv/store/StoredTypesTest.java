@@ -164,8 +164,8 @@ class StoredTypesTest {
 
     private Command logged(Command command, int line) {
         return !command.runsAtLeader() ? command
-            : new Trial(machine.view().at(new Moment(START + 7L * line, 0)), null,
-                new Trial.Bounds(Long.MAX_VALUE, Levels.newest(), () -> false), 0)
+            : new ScriptRun(machine.view().at(new Moment(START + 7L * line, 0)), null,
+                new ScriptRun.Bounds(Long.MAX_VALUE, Levels.newest(), () -> false), 0)
                 .effectsOf(command, Long.MAX_VALUE);
     }
 }

@@ -3,7 +3,7 @@ package io.balsa.kv.server.route;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.kv.data.KvReply;
-import io.balsa.kv.store.Trial;
+import io.balsa.kv.store.ScriptRun;
 
 /** Refuses a script that calls a command above the group's level, once it is clear that no upgrade is under way. */
 final class AwaitedLevel implements Route.Attempt {
@@ -13,7 +13,7 @@ final class AwaitedLevel implements Route.Attempt {
     };
 
     /** Waits on a thread of its own, so that other scripts go on. */
-    AwaitedLevel(LevelGate levels, Trial.LevelException missing) {
+    AwaitedLevel(LevelGate levels, ScriptRun.LevelException missing) {
         Thread.ofVirtual().name("resp-level").start(() -> {
             final KvReply.Failure refusal = levels.await("the script's call of " + missing.command, missing.level,
                 System.nanoTime() + PATIENCE_NS);

@@ -53,7 +53,7 @@ public final class ExpectedReplies {
             }
             return Math.min(bytes, Limits.REPLY_BYTES);
         }
-        if (command.needs(Needs.EFFORT | Needs.TRIAL)) {
+        if (command.needs(Needs.EFFORT | Needs.LEADER_RUN)) {
             return command.runsAtLeader() ? 1 : longestWritten; // the former only to be watched
         }
         if (command.isRead()) {

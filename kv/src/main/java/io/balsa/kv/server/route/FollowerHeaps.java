@@ -20,7 +20,7 @@ import io.balsa.raft.RaftStatus;
  * hold. One of a version that does not say counts for nothing. For one thread, but for {@link #outOfReach}.
  */
 public final class FollowerHeaps {
-    private static final long PATIENCE_NS = Duration.ofSeconds(1).toNanos();
+    private static final long TIMEOUT_NS = Duration.ofSeconds(1).toNanos();
     private static final long LOGIN_NS = Duration.ofSeconds(5).toNanos();
 
     private final Replica replica;
@@ -74,8 +74,8 @@ public final class FollowerHeaps {
 
     private Optional<Long> limitOf(int peer, long clusterId, HostPort address) {
         final long nowNs = System.nanoTime();
-        try (RespConnection connection = connector.open(address, nowNs + PATIENCE_NS, nowNs + LOGIN_NS)) {
-            final Optional<NodeStatus> status = PeerStatus.ask(connection, peer, clusterId, PATIENCE_NS);
+        try (RespConnection connection = connector.open(address, nowNs + TIMEOUT_NS, nowNs + LOGIN_NS)) {
+            final Optional<NodeStatus> status = PeerStatus.ask(connection, peer, clusterId, TIMEOUT_NS);
             unreachable.reached(peer, address);
             failures.remove(peer);
             // An older version names no limit.

@@ -31,14 +31,14 @@ public final class Forwarder {
     private final Replica replica;
     private final KvStateMachine machine;
     private final Upstreams upstreams;
-    private final Couriers couriers;
+    private final ForwardBatcher batcher;
 
     Forwarder(Replica replica, KvStateMachine machine, Upstreams upstreams) {
         this.replica = replica;
         this.machine = machine;
         this.upstreams = upstreams;
-        this.couriers =
-            new Couriers(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
+        this.batcher =
+            new ForwardBatcher(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
     }
 
     /** Returns where clients reach the leader, if that is another node. */
@@ -59,14 +59,14 @@ public final class Forwarder {
             || !SharedRoute.takes(slots, machine.view())) {
             return null;
         }
-        final Route way = new SharedRoute(couriers, upstreams.replies(), deadlineNs);
+        final Route way = new SharedRoute(batcher, upstreams.replies(), deadlineNs);
         way.actFor(caller);
         return way;
     }
 
     /** Sends what waits on shared routes. A socket loop calls this after each turn. Does not wait. */
     public void dispatch() {
-        couriers.dispatch();
+        batcher.dispatch();
     }
 
     private Optional<Route> remote(Leadership known, ReplyRoom room, LastRound last, boolean isShared,
@@ -81,7 +81,7 @@ public final class Forwarder {
             final long answerByNs = Math.min(deadlineNs, System.nanoTime() + CONNECT_NS);
             final boolean anew = last != LastRound.FINE;
             final Upstream upstream = anew
-                ? upstreams.borrowPatiently(leader, address.get(), stillLeads, last != LastRound.LOST, deadlineNs)
+                ? upstreams.borrowWhileLeading(leader, address.get(), stillLeads, last != LastRound.LOST, deadlineNs)
                 : upstreams.borrow(leader, address.get(), answerByNs, deadlineNs);
             final RemoteRoute remote = new RemoteRoute(upstreams, upstream, leader, address.get(), room, stillLeads);
             if (anew) {

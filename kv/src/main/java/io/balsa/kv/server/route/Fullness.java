@@ -34,7 +34,7 @@ final class Fullness {
      *
      * @param refused whether a write was just refused
      */
-    synchronized boolean look(long bytes, long limit, boolean refused, long nowNs) {
+    synchronized boolean update(long bytes, long limit, boolean refused, long nowNs) {
         final double fill = (double) bytes / limit;
         final boolean wasFull = full;
         full = fill >= (refused ? FULL_ON_REFUSAL : FULL) || (full && fill > highestFill - FREED);

@@ -39,7 +39,7 @@ public final class GrowthGate {
 
     /** Tells whether the store is full, and logs a change of that. Call it every few seconds at least. */
     public boolean isFull() {
-        return fullness.look(machine.heapBytes(), limit(), false, System.nanoTime());
+        return fullness.update(machine.heapBytes(), limit(), false, System.nanoTime());
     }
 
     /** Returns what the command may add, for {@link #settled} when its fate is known, or {@link #REFUSED}. */
@@ -81,7 +81,7 @@ public final class GrowthGate {
 
     /** Notes that a write is refused, and returns its answer. */
     KvReply.Failure refusal() {
-        fullness.look(machine.heapBytes(), limit(), true, System.nanoTime());
+        fullness.update(machine.heapBytes(), limit(), true, System.nanoTime());
         return new KvReply.Failure(KvReply.Code.OOM, "command not allowed: the state takes "
             + HeapShare.mebibytes(machine.heapBytes()) + " of the " + HeapShare.mebibytes(limit())
             + " that the heap of "

@@ -8,14 +8,14 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Effects;
-import io.balsa.kv.store.Forecast;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.KvView;
+import io.balsa.kv.store.SpeculativeState;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Lists the entries that this node has proposed and not applied yet, and keeps the {@link Forecast} of them. One thread
- * at a time asks for forecasts; the rest is for any thread.
+ * Lists the entries that this node has proposed and not applied yet, and keeps the {@link SpeculativeState} of them.
+ * One thread at a time asks for forecasts; the rest is for any thread.
  */
 final class InFlight {
     /** A log that rests for longer leaves the state with an old time. */
@@ -46,11 +46,11 @@ final class InFlight {
     private volatile Applied applied;
     private volatile long appliedNs;
     private volatile long commitNs;
-    private volatile boolean misleads;
-    /** The last forecast, or null. It began behind {@link #baseSerial}, and ends with {@link #forecastSerial}. */
-    private volatile Forecast forecast;
+    private volatile boolean isUnreliable;
+    /** The last forecast, or null. It began behind {@link #baseSerial}, and ends with {@link #speculatedSerial}. */
+    private volatile SpeculativeState state;
     private long baseSerial;
-    private volatile long forecastSerial;
+    private volatile long speculatedSerial;
 
     InFlight(KvStateMachine machine, long nowNs) {
         this.machine = machine;
@@ -82,11 +82,11 @@ final class InFlight {
                 applied = new Applied(entry.serial, machine.view());
             }
         } else {
-            misleads = true;
+            isUnreliable = true;
             entry.hasFailed = true;
         }
-        if (entry.serial > forecastSerial) {
-            forecast = null; // it is of no more use, and has not counted what this entry replaced
+        if (entry.serial > speculatedSerial) {
+            state = null; // it is of no more use, and has not counted what this entry replaced
         }
         if (result instanceof Result.Answered) {
             appliedNs = nowNs;
@@ -100,8 +100,8 @@ final class InFlight {
     }
 
     /** Tells whether no forecast is of use: it was too large, or an entry had no effect and dooms some behind it. */
-    boolean misleads() {
-        return misleads;
+    boolean isUnreliable() {
+        return isUnreliable;
     }
 
     synchronized boolean isEmpty() {
@@ -125,16 +125,16 @@ final class InFlight {
     }
 
     /** Tells whether an entry was listed after the last forecast. */
-    boolean hasNews() {
-        return lastSerial != forecastSerial;
+    boolean hasNewEntries() {
+        return lastSerial != speculatedSerial;
     }
 
     /** Forgets all entries, and lets go of the states. */
     synchronized void clear() {
         entries.clear();
         applied = null;
-        forecast = null;
-        misleads = false;
+        state = null;
+        isUnreliable = false;
     }
 
     /**
@@ -145,57 +145,57 @@ final class InFlight {
      * @param allowance the memory that it may keep beside the state
      * @return null where it needs more
      */
-    Forecast forecast(boolean isEager, long allowance) {
-        final ArrayDeque<Command> news = new ArrayDeque<>();
-        Forecast built = forecast;
+    SpeculativeState speculate(boolean isEager, long allowance) {
+        final ArrayDeque<Command> newer = new ArrayDeque<>();
+        SpeculativeState built = state;
         synchronized (this) {
             final Applied last = applied;
             dropUpTo(last);
             final KvView now = machine.view();
             if (entries.isEmpty()) {
                 built = beginAt(lastSerial, now);
-            } else if (built == null || last.serial > forecastSerial
+            } else if (built == null || last.serial > speculatedSerial
                 || last.serial - baseSerial >= (isEager ? 1 : entries.size())) {
                 built = beginAt(last.serial, now.written() == last.view.written() ? now : last.view);
             }
             final Iterator<Entry> backwards = entries.descendingIterator();
             for (Entry entry = next(backwards); entry != null; entry = next(backwards)) {
                 if (!entry.hasFailed) {
-                    news.addFirst(entry.command);
+                    newer.addFirst(entry.command);
                 }
             }
-            forecastSerial = lastSerial;
-            forecast = null;
+            speculatedSerial = lastSerial;
+            state = null;
             built = built.at(now.moment());
         }
-        while (!news.isEmpty() && built.view().knowsTime()) {
-            built = built.after(news.removeFirst());
+        while (!newer.isEmpty() && built.view().knowsTime()) {
+            built = built.after(newer.removeFirst());
             if (built.keptBytes() > allowance) {
-                misleads = true;
+                isUnreliable = true;
                 return null;
             }
         }
-        forecast = built;
+        state = built;
         return built;
     }
 
     /** Takes the forecast of one entry more than the last forecast had, unless it needs more than the allowance. */
-    void extend(Forecast longer, long allowance) {
+    void extend(SpeculativeState longer, long allowance) {
         if (longer.keptBytes() <= allowance) {
-            final long serial = forecastSerial + 1;
-            forecastSerial = serial;
-            forecast = longer;
+            final long serial = speculatedSerial + 1;
+            speculatedSerial = serial;
+            state = longer;
         }
     }
 
     private Entry next(Iterator<Entry> backwards) {
         final Entry entry = backwards.hasNext() ? backwards.next() : null;
-        return entry != null && entry.serial > forecastSerial ? entry : null;
+        return entry != null && entry.serial > speculatedSerial ? entry : null;
     }
 
-    private Forecast beginAt(long serial, KvView view) {
+    private SpeculativeState beginAt(long serial, KvView view) {
         baseSerial = serial;
-        forecastSerial = serial;
-        return Forecast.of(view);
+        speculatedSerial = serial;
+        return SpeculativeState.of(view);
     }
 }

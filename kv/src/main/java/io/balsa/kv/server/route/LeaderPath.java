@@ -15,7 +15,7 @@ import io.balsa.raft.Leadership;
 /** Tries the way on which a follower passes requests on, so that a fault shows before a client meets it. */
 public final class LeaderPath {
     private static final long SOUND_FOR_NS = Duration.ofSeconds(5).toNanos();
-    private static final long PATIENCE_NS = Duration.ofSeconds(2).toNanos();
+    private static final long TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
     private static final Duration LEAST_GRACE = Duration.ofSeconds(5);
 
     /**
@@ -26,7 +26,7 @@ public final class LeaderPath {
     public record Fault(String why, boolean lasts) {
     }
 
-    private record Trial(HostPort address, long atNs, Optional<Fault> fault) {
+    private record Probe(HostPort address, long atNs, Optional<Fault> fault) {
     }
 
     private final Replica replica;
@@ -34,7 +34,7 @@ public final class LeaderPath {
     private volatile UnreachablePeers unreachable = outagesAfter(LEAST_GRACE);
     /** Whether this node has neither reached a leader nor led since {@link #begin}. */
     private volatile boolean isUnproven;
-    private volatile Optional<Trial> last = Optional.empty();
+    private volatile Optional<Probe> last = Optional.empty();
 
     public LeaderPath(Replica replica, Connector connector) {
         this.replica = replica;
@@ -58,34 +58,34 @@ public final class LeaderPath {
         return isUnproven && known.hasLeader() && !known.leads();
     }
 
-    /** Tells whether the first trial is still to come, which readiness waits for. */
-    public boolean awaitsFirstTrial() {
+    /** Tells whether the first probe is still to come, which readiness waits for. */
+    public boolean awaitsFirstProbe() {
         return isUnproven && last.isEmpty();
     }
 
     /** Connects to the leader, unless that has succeeded lately. For one thread. */
-    public void look(long nowNs) {
+    public void poll(long nowNs) {
         final Leadership known = replica.leadership();
         if (known.leads()) {
             isUnproven = false;
         }
         final Optional<HostPort> address = Forwarder.leaderAddress(known);
-        if (address.isPresent() && last.filter(trial -> trial.address.equals(address.get()) && trial.fault.isEmpty()
-            && nowNs - trial.atNs < SOUND_FOR_NS).isEmpty()) {
-            last = Optional.of(new Trial(address.get(), nowNs, attempt(known.leaderId(), address.get(), nowNs)));
+        if (address.isPresent() && last.filter(probe -> probe.address.equals(address.get()) && probe.fault.isEmpty()
+            && nowNs - probe.atNs < SOUND_FOR_NS).isEmpty()) {
+            last = Optional.of(new Probe(address.get(), nowNs, attempt(known.leaderId(), address.get(), nowNs)));
         }
     }
 
     /** Returns what the last look found on the way to the present leader. For any thread; does not wait. */
     public Optional<Fault> fault() {
         final Optional<HostPort> address = Forwarder.leaderAddress(replica.leadership());
-        return last.filter(trial -> address.equals(Optional.of(trial.address))).flatMap(Trial::fault);
+        return last.filter(probe -> address.equals(Optional.of(probe.address))).flatMap(Probe::fault);
     }
 
     private Optional<Fault> attempt(int leader, HostPort address, long nowNs) {
-        final long answerByNs = System.nanoTime() + PATIENCE_NS;
-        try (RespConnection connection = connector.open(address, answerByNs, answerByNs + PATIENCE_NS)) {
-            PeerStatus.ask(connection, leader, replica.status().clusterId(), PATIENCE_NS);
+        final long answerByNs = System.nanoTime() + TIMEOUT_NS;
+        try (RespConnection connection = connector.open(address, answerByNs, answerByNs + TIMEOUT_NS)) {
+            PeerStatus.ask(connection, leader, replica.status().clusterId(), TIMEOUT_NS);
         } catch (IOException e) {
             // Kept connections to a full leader still serve, and unready followers would send it yet more clients.
             if (!String.valueOf(e.getMessage()).contains("max number of clients")) {

@@ -22,11 +22,11 @@ final class PeerStatus {
      *
      * @throws IOException also if the answer is of another node or another cluster
      */
-    static Optional<NodeStatus> ask(RespConnection connection, int id, long clusterId, long patienceNs)
+    static Optional<NodeStatus> ask(RespConnection connection, int id, long clusterId, long timeoutNs)
         throws IOException {
         connection.send(STATUS);
         connection.flush();
-        final Optional<NodeStatus> status = parse(connection.receive(System.nanoTime() + patienceNs));
+        final Optional<NodeStatus> status = parse(connection.receive(System.nanoTime() + timeoutNs));
         if (status.map(NodeStatus::clusterId).filter(told -> !told.equals(Long.toHexString(clusterId))).isPresent()) {
             throw new IOException("a node of another cluster answers there: check --advertise of node " + id);
         }

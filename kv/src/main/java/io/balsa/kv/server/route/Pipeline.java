@@ -501,7 +501,7 @@ public final class Pipeline {
      * numbers and is tried by itself. Nothing can have been executed after a number that never will be.
      */
     private void goOnAfter(List<Slot> slots, int position) {
-        final long untilNs = System.nanoTime() + Settlement.PATIENCE_NS;
+        final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
         boolean settled = true;
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (!later.isNumberedHere()) {
@@ -526,7 +526,7 @@ public final class Pipeline {
 
     /** After a number whose fate is unknown, each later one that was submitted may know its own. */
     private void findOutAfter(List<Slot> slots, int position) {
-        final long untilNs = System.nanoTime() + Settlement.PATIENCE_NS;
+        final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (!later.isNumberedHere()) {
                 continue;

@@ -26,7 +26,7 @@ final class QueuedWrite extends ReplicaCall {
     byte[] awaitedKey;
     boolean hasWaited;
     /** The next write of its round, while that waits for this one. The order's lock guards it and those below. */
-    QueuedWrite follower;
+    QueuedWrite next;
     boolean hasPassed;
     /** What the round may still take; used up by a refusal, which nothing may overtake. */
     long roundBytes = ROUND_BYTES;

@@ -178,8 +178,8 @@ final class RemoteRoute implements Route {
     private KvReply receive(long deadlineNs) {
         while (!broken && !(silent && silentUntilNs == deadlineNs)) {
             try {
-                final long glance = System.nanoTime() + Upstreams.GLANCE_NS;
-                final KvReply reply = connection.receive(Math.min(glance, deadlineNs + waitedNs));
+                final long pollByNs = System.nanoTime() + Upstreams.POLL_NS;
+                final KvReply reply = connection.receive(Math.min(pollByNs, deadlineNs + waitedNs));
                 received++;
                 return reply;
             } catch (SocketTimeoutException e) {

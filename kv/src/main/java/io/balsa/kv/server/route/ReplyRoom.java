@@ -152,14 +152,14 @@ public final class ReplyRoom {
     /**
      * Takes the memory for the replies of logged commands, and tells whether it is there.
      *
-     * @param trial builds one more of them aside, as a read does; or null
+     * @param dryRun builds one more of them aside, as a read does; or null
      */
-    boolean expect(long bytes, Function<LongPredicate, KvReply> trial) {
+    boolean expect(long bytes, Function<LongPredicate, KvReply> dryRun) {
         expects = true;
-        if (trial != null && take(memory -> new Result.Answered(trial.apply(memory))) instanceof Result.Refused) {
+        if (dryRun != null && take(memory -> new Result.Answered(dryRun.apply(memory))) instanceof Result.Refused) {
             return false;
         }
-        if (!await(bytes + (trial == null ? 0 : asked))) {
+        if (!await(bytes + (dryRun == null ? 0 : asked))) {
             return false;
         }
         if (held > 0) {

@@ -25,7 +25,7 @@ public final class Router {
     private final GrowthGate gate;
     private final LevelGate levels;
     private final ScriptCalls scripts = new ScriptCalls();
-    private final Trials trials;
+    private final ScriptRunner dryRuns;
     private final Forwarder forwarder;
     private final KeyWaiters waiters = new KeyWaiters();
     private volatile boolean usersAreConfirmed = true;
@@ -35,8 +35,8 @@ public final class Router {
         this.machine = machine;
         this.gate = new GrowthGate(machine);
         this.levels = new LevelGate(replica, machine);
-        this.trials = new Trials(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
-            new TrialThread());
+        this.dryRuns = new ScriptRunner(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
+            new ScriptThread());
         this.forwarder = new Forwarder(replica, machine, upstreams);
         machine.listen(waiters);
     }
@@ -79,7 +79,7 @@ public final class Router {
 
     /** Likewise, for a thread that must not wait. */
     Route local(ConnectionReads reads, SharedReads shared) {
-        return new TrialRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), trials);
+        return new ScriptRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), dryRuns);
     }
 
     /** Tells whether entries bound their own memory. Until they do, a write on large values is tried before the log. */
@@ -94,21 +94,21 @@ public final class Router {
      */
     boolean expect(List<Slot> slots, int first, ReplyRoom room, boolean mayTakeTime) {
         long bytes = 0;
-        Function<LongPredicate, KvReply> trial = null;
+        Function<LongPredicate, KvReply> dryRun = null;
         for (int i = first; i < slots.size(); i++) {
             final Slot slot = slots.get(i);
             if (slot.reply == null && slot.call instanceof Call.Update(Command command)) {
                 bytes += slot.expectedBytes;
                 if (Footprint.mayAnswerMuch(machine.view(), command)) { // it ends its batch
-                    trial = memory -> Footprint.tryOut(machine.view(), command, gate.allowance(), memory);
+                    dryRun = memory -> Footprint.tryOut(machine.view(), command, gate.allowance(), memory);
                 }
-                if (!mayTakeTime && (trial != null
+                if (!mayTakeTime && (dryRun != null
                     || (!countsWork() && Footprint.mayExceed(machine.view(), command, gate.allowance())))) {
                     return false;
                 }
             }
         }
-        return room.expect(bytes, trial);
+        return room.expect(bytes, dryRun);
     }
 
     /** Tells whether the replica in this process serves such a batch. Does not wait. */

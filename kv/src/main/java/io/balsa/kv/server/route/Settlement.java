@@ -11,7 +11,7 @@ import io.balsa.kv.server.route.Route.Result;
 /** Finds out what became of writes that were under way behind one that has no answer. */
 final class Settlement {
     /** How long to wait, for all attempts of a round together, to learn what became of those that lead nowhere. */
-    static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Settlement() {
     }
@@ -33,7 +33,7 @@ final class Settlement {
 
     /** Ends the attempts from here on, before the numbers that they had are forgotten. */
     static void settleFrom(List<Slot> slots, int start) {
-        final long untilNs = System.nanoTime() + PATIENCE_NS;
+        final long untilNs = System.nanoTime() + TIMEOUT_NS;
         for (final Slot slot : slots.subList(start, slots.size())) {
             if (slot.call != null && slot.reply == null && settle(slot, untilNs) != null) {
                 slot.unknown = !slot.isHarmless(); // executed: it will get its stored reply when it is submitted again

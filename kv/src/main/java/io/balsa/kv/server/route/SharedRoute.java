@@ -13,27 +13,27 @@ import io.balsa.kv.store.Needs;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Hands one round of a connection to the {@link Couriers}, and counts its replies until it is closed. Nothing here
- * waits.
+ * Hands one round of a connection to the {@link ForwardBatcher}, and counts its replies until it is closed.
+ * Nothing here waits.
  */
-final class SharedRoute implements Route, Errand.Round {
+final class SharedRoute implements Route, ForwardedCall.Round {
     private static final int MOST_CALLS = 64;
     /** Of the requests and their expected replies. */
     private static final int MOST_BYTES = ForwardedReplies.SMALL_BYTES;
 
-    private final Couriers couriers;
+    private final ForwardBatcher batcher;
     private final ForwardedReplies room;
     private final long deadlineNs;
-    private final List<Errand> round = new ArrayList<>(1);
+    private final List<ForwardedCall> round = new ArrayList<>(1);
     private Caller caller = Caller.ANONYMOUS;
     /** Of the replies that have come. The monitor guards these three. */
     private long uncounted;
     private long reserved;
     private boolean isClosed;
 
-    SharedRoute(Couriers couriers, ForwardedReplies room, long deadlineNs) {
+    SharedRoute(ForwardBatcher batcher, ForwardedReplies room, long deadlineNs) {
         this.room = room;
-        this.couriers = couriers;
+        this.batcher = batcher;
         this.deadlineNs = deadlineNs;
     }
 
@@ -47,7 +47,7 @@ final class SharedRoute implements Route, Errand.Round {
             if (slot.reply == null) {
                 final Command command = slot.call instanceof Call.Update(Command update) ? update
                     : slot.call instanceof Call.Point(Command point) ? point : null;
-                if (command == null || command.needs(Needs.TRIAL | Needs.EFFORT)) {
+                if (command == null || command.needs(Needs.LEADER_RUN | Needs.EFFORT)) {
                     return false;
                 }
                 for (final byte[] word : command.arguments()) {
@@ -82,20 +82,20 @@ final class SharedRoute implements Route, Errand.Round {
 
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
-        round.add(new Errand(this, new Call.Update(command), client, sequence, acknowledged));
+        round.add(new ForwardedCall(this, new Call.Update(command), client, sequence, acknowledged));
         return round.getLast();
     }
 
     @Override
     public Attempt submit(Call call) {
-        round.add(new Errand(this, call, 0, 0, 0));
+        round.add(new ForwardedCall(this, call, 0, 0, 0));
         return round.getLast();
     }
 
     @Override
     public void flush() {
         if (!round.isEmpty()) {
-            couriers.add(caller, round, deadlineNs);
+            batcher.add(caller, round, deadlineNs);
         }
     }
 

@@ -26,7 +26,7 @@ public final class Upstream {
     private boolean hasReceipt;
     private boolean probing;
     private boolean isShared;
-    private boolean isVouchedFor;
+    private boolean handshakeIsReceipt;
 
     Upstream(RespConnection connection, long nowNs) {
         this.connection = connection;
@@ -35,23 +35,23 @@ public final class Upstream {
 
     /** Returns true the first time, when the other node has yet to learn that clients share this connection. */
     boolean share() {
-        final boolean isNews = !isShared;
+        final boolean isFirst = !isShared;
         isShared = true;
-        return isNews;
+        return isFirst;
     }
 
     /** Lets the greeting that has just come stand for the receipt of the next round. */
-    void vouch() {
-        isVouchedFor = true;
+    void takeHandshakeAsReceipt() {
+        handshakeIsReceipt = true;
     }
 
     /** Sends the commands of a round. */
     void begin(boolean needsReceipt, long nowNs) throws IOException {
         final boolean followsQuickly = nowNs - begunNs < SUCCESSION_NS;
         begunNs = nowNs;
-        bytesBefore = isVouchedFor ? 0 : connection.bytesReceived();
-        hasReceipt = !isVouchedFor && (needsReceipt || !followsQuickly || connection.hasMuchToSend());
-        isVouchedFor = false;
+        bytesBefore = handshakeIsReceipt ? 0 : connection.bytesReceived();
+        hasReceipt = !handshakeIsReceipt && (needsReceipt || !followsQuickly || connection.hasMuchToSend());
+        handshakeIsReceipt = false;
         if (hasReceipt) {
             connection.requestReceipt(nowNs + SILENCE_NS);
         }
@@ -85,7 +85,7 @@ public final class Upstream {
 
     /** Ends a round that has all its answers. */
     void end() throws IOException {
-        isVouchedFor = false;
+        handshakeIsReceipt = false;
         if (probing) {
             probing = false;
             connection.stopProbes();

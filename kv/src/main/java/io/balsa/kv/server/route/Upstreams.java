@@ -20,7 +20,7 @@ import io.balsa.raft.spi.Causes;
 /** Idle connections to other nodes, for any thread to borrow for one round. */
 public final class Upstreams implements AutoCloseable {
     /** How often to look up from waiting whether somebody else leads by now: a stopped process breaks no connection. */
-    static final long GLANCE_NS = TimeUnit.MILLISECONDS.toNanos(25);
+    static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private static final int MAX_IDLE = 64;
     /** An attempt to connect ends at its deadline by itself, and says more about the cause. */
@@ -51,12 +51,12 @@ public final class Upstreams implements AutoCloseable {
     }
 
     /**
-     * As {@link #borrow}, and waits for a slow peer while it leads. A new connection with the same short patience would
+     * As {@link #borrow}, and waits for a slow peer while it leads. A new connection with the same short timeout would
      * only join the back of its queue.
      *
      * @param mayBeIdle false after a lost round: an idle connection would be given up again after a short silence
      */
-    Upstream borrowPatiently(int peer, HostPort address, BooleanSupplier stillLeads, boolean mayBeIdle,
+    Upstream borrowWhileLeading(int peer, HostPort address, BooleanSupplier stillLeads, boolean mayBeIdle,
                              long deadlineNs)
         throws IOException {
         final Upstream kept = mayBeIdle ? takeIdle(address) : null;
@@ -76,8 +76,8 @@ public final class Upstreams implements AutoCloseable {
         });
         while (true) {
             try {
-                final Upstream upstream = opened.get(GLANCE_NS, TimeUnit.NANOSECONDS);
-                upstream.vouch();
+                final Upstream upstream = opened.get(POLL_NS, TimeUnit.NANOSECONDS);
+                upstream.takeHandshakeAsReceipt();
                 return upstream;
             } catch (TimeoutException e) {
                 if (!stillLeads.getAsBoolean() || System.nanoTime() - deadlineNs > OVERTIME_NS) {

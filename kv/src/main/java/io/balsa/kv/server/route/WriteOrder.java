@@ -46,7 +46,7 @@ final class WriteOrder {
         if (before == null) {
             advance(write);
         } else {
-            before.follower = write;
+            before.next = write;
             if (before.hasPassed) {
                 advance(behind(before));
             }
@@ -82,7 +82,7 @@ final class WriteOrder {
 
     /** Offers the effects of a script; or returns null and holds writes back, where some came after the forecast. */
     synchronized Attempt offerUnlessOvertaken(QueuedWrite script, Command effects, long growth) {
-        if (inFlight.hasNews()) {
+        if (inFlight.hasNewEntries()) {
             hold();
             return null;
         }
@@ -120,9 +120,9 @@ final class WriteOrder {
     }
 
     private static QueuedWrite behind(QueuedWrite passed) {
-        final QueuedWrite next = passed.follower;
+        final QueuedWrite next = passed.next;
         passed.hasPassed = true;
-        passed.follower = null;
+        passed.next = null;
         if (next != null) {
             next.roundBytes = passed.roundBytes;
         }

@@ -3,12 +3,12 @@
  * <pre>
  * Pipeline     submits the Slots of one connection, retries them, and gives the replies in order
  * Router       knows who leads; its Route goes to the node beside it (LocalRoute) or to another (RemoteRoute)
- * Couriers     take the short batches of many connections to the leader together (SharedRoute)
+ * ForwardBatcher     take the short batches of many connections to the leader together (SharedRoute)
  * SharedReads  asks once whether the replica may be read, for all connections of a socket loop
  * LevelGate    holds back a command until the group has committed its level
  * GrowthGate   refuses writes for which a member lacks the heap
  * Fullness     decides when the store counts as full, for the status, the page and the log
- * Trials       runs scripts at the leader, so that the log gets their effects
+ * ScriptRunner       runs scripts at the leader, so that the log gets their effects
  * WriteOrder   offers scripts and plain writes in one order; InFlight predicts the state that they leave
  * </pre>
  *
@@ -22,7 +22,7 @@
  * the content covers all these cases without any further replicated state.
  * </ul>
  *
- * <h2>Couriers</h2>
+ * <h2>ForwardBatcher</h2>
  * A follower has two couriers for each user's writes and two for its reads, and up to eight where the leader is slow to
  * answer. A courier sends all batches that wait over one connection. Each write keeps its client's session and number,
  * so a client whose trip fails repeats the write alone, and exactly once.

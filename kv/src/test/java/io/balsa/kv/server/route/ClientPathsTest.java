@@ -41,15 +41,15 @@ class ClientPathsTest {
     @Test
     void aFollowerThatCannotForwardIsNotReadyUntilTheLeadersAddressIsRight() {
         nodes.cluster.advertise(0, closed);
-        paths.leader().look(0);
+        paths.leader().poll(0);
         assertHinders(1, "node 0 cannot be reached at TCP " + closed);
         assertEquals(Optional.empty(), paths.unreadiness(Instant.EPOCH), "an election may be under way");
 
-        paths.leader().look(SECONDS.toNanos(5));
+        paths.leader().poll(SECONDS.toNanos(5));
         assertEquals(Optional.of("cannot reach the leader's port for clients"), paths.unreadiness(Instant.EPOCH));
 
         nodes.cluster.advertise(0, nodes.address(0));
-        paths.leader().look(SECONDS.toNanos(6));
+        paths.leader().poll(SECONDS.toNanos(6));
         assertEquals(List.of(), paths.hindrances(1, Instant.EPOCH));
         assertEquals(Optional.empty(), paths.unreadiness(Instant.EPOCH));
     }
@@ -57,7 +57,7 @@ class ClientPathsTest {
     @Test
     void anotherNodeAtTheLeadersAddressIsNoticed() {
         nodes.cluster.advertise(0, nodes.address(1));
-        paths.leader().look(0);
+        paths.leader().poll(0);
         assertHinders(1, "node 1 answers there");
 
         nodes.cluster.lead(1);
@@ -98,10 +98,10 @@ class ClientPathsTest {
 
     @Test
     void aNodeOfAnotherClusterIsNoPeerThoughItHasTheSameId() throws IOException {
-        final long patienceNs = SECONDS.toNanos(30);
-        final long byNs = System.nanoTime() + patienceNs;
+        final long timeoutNs = SECONDS.toNanos(30);
+        final long byNs = System.nanoTime() + timeoutNs;
         try (RespConnection connection = Connector.PLAIN.open(HostPort.parse(nodes.address(0)), byNs, byNs)) {
-            assertTrue(assertThrows(IOException.class, () -> PeerStatus.ask(connection, 0, 1, patienceNs))
+            assertTrue(assertThrows(IOException.class, () -> PeerStatus.ask(connection, 0, 1, timeoutNs))
                 .getMessage().startsWith("a node of another cluster answers there"));
         }
     }
@@ -111,11 +111,11 @@ class ClientPathsTest {
         paths.leader().begin(Duration.ofSeconds(1));
         assertHinders(1, "has not reached the leader's port for clients yet");
         nodes.cluster.advertise(0, closed);
-        paths.leader().look(0);
+        paths.leader().poll(0);
         assertTrue(paths.unreadiness(Instant.EPOCH).isPresent(), "no grace at the start");
 
         nodes.cluster.advertise(0, nodes.address(0));
-        paths.leader().look(1);
+        paths.leader().poll(1);
         assertEquals(Optional.empty(), paths.unreadiness(Instant.EPOCH));
         assertEquals(List.of(), paths.hindrances(1, Instant.EPOCH));
     }
@@ -125,7 +125,7 @@ class ClientPathsTest {
         paths.leader().begin(Duration.ofSeconds(1));
         nodes.cluster.lead(1);
         assertEquals(Optional.empty(), paths.unreadiness(Instant.EPOCH));
-        paths.leader().look(0);
+        paths.leader().poll(0);
         nodes.cluster.lead(0);
         assertEquals(Optional.empty(), paths.unreadiness(Instant.EPOCH));
     }
@@ -134,12 +134,12 @@ class ClientPathsTest {
     @CsvSource({"1, 5", "4, 8"})
     void aLaterOutageIsGivenTheTimeOfAnElection(int electionTimeoutS, int graceS) {
         paths.leader().begin(Duration.ofSeconds(electionTimeoutS));
-        paths.leader().look(0);
+        paths.leader().poll(0);
         nodes.cluster.advertise(0, closed);
-        paths.leader().look(0);
-        paths.leader().look(SECONDS.toNanos(graceS) - 1);
+        paths.leader().poll(0);
+        paths.leader().poll(SECONDS.toNanos(graceS) - 1);
         assertEquals(Optional.empty(), paths.unreadiness(Instant.EPOCH));
-        paths.leader().look(SECONDS.toNanos(graceS));
+        paths.leader().poll(SECONDS.toNanos(graceS));
         assertTrue(paths.unreadiness(Instant.EPOCH).isPresent());
     }
 

@@ -114,9 +114,9 @@ class FirewallsTest {
     @Test
     void aRepeatAfterSilenceTakesNoneOfTheConnectionsThatOtherClientsGiveBack() throws IOException {
         final HostPort leader = HostPort.parse(path.address());
-        final long patienceNs = Duration.ofSeconds(30).toNanos();
+        final long timeoutNs = Duration.ofSeconds(30).toNanos();
         try (Upstreams upstreams = new Upstreams(LARGE, Connector.PLAIN)) {
-            final long byNs = System.nanoTime() + patienceNs;
+            final long byNs = System.nanoTime() + timeoutNs;
             final Upstream ofAnother = upstreams.borrow(0, leader, byNs, byNs);
             path.forget(false); // it brings no receipt, however often it is given back
             final Replica follower = nodes.cluster.member(1);
@@ -128,7 +128,7 @@ class FirewallsTest {
                     return method.invoke(follower, arguments);
                 });
             final List<KvReply> replies = new ArrayList<>();
-            new Pipeline(new Router(busy, nodes.cluster.machines.get(1), upstreams), new SessionPool(1), patienceNs)
+            new Pipeline(new Router(busy, nodes.cluster.machines.get(1), upstreams), new SessionPool(1), timeoutNs)
                 .run(List.of(Slot.of(new Call.OpenSession())), (position, reply) -> replies.add(reply));
             assertInstanceOf(KvReply.Int.class, replies.getFirst());
         }

@@ -18,48 +18,48 @@ final class FullnessTest {
 
     @Test
     void aRefusalMakesAStoreFullOnlyNearItsLimit() {
-        assertFalse(look(60, true), "one write was too large");
-        assertFalse(look(93, false));
+        assertFalse(update(60, true), "one write was too large");
+        assertFalse(update(93, false));
         assertEquals(List.of(), lines);
-        assertTrue(look(93, true));
-        assertTrue(look(93, false));
+        assertTrue(update(93, true));
+        assertTrue(update(93, false));
         assertEquals(List.of("WARNING the store is full: its state takes 93 MiB of 100 MiB. Writes that add data get "
             + "-OOM; reads and deletes go on. Delete keys, or start the nodes with more heap (-Xmx)"), lines);
     }
 
     @Test
     void aStoreStaysFullUntilATwentiethIsFreed() {
-        assertTrue(look(120, false), "a node that has refused nothing, with less heap than before");
-        assertTrue(look(96, false));
-        assertFalse(look(94, false));
-        assertFalse(look(98, false));
+        assertTrue(update(120, false), "a node that has refused nothing, with less heap than before");
+        assertTrue(update(96, false));
+        assertFalse(update(94, false));
+        assertFalse(update(98, false));
     }
 
     @Test
     void aLargerLimitMakesRoom() {
-        assertTrue(look(100, true));
-        assertFalse(fullness.look(100 * MIB, 200 * MIB, false, nowNs));
+        assertTrue(update(100, true));
+        assertFalse(fullness.update(100 * MIB, 200 * MIB, false, nowNs));
     }
 
     @Test
     void aQueueThatFillsAndDrainsIsLoggedOnceAndSoIsItsEnd() {
         for (int round = 0; round < 20; round++) {
-            assertTrue(look(100, true));
-            assertFalse(look(50, false));
+            assertTrue(update(100, true));
+            assertFalse(update(50, false));
             nowNs += Fullness.CALM_NS - 1;
-            assertFalse(look(50, false));
+            assertFalse(update(50, false));
         }
         assertEquals(1, lines.size());
         nowNs++;
-        look(50, false);
-        look(40, false);
+        update(50, false);
+        update(40, false);
         assertEquals(List.of("INFO the store has room again: its state takes 50 MiB of 100 MiB"),
             lines.subList(1, lines.size()));
-        look(100, false);
+        update(100, false);
         assertEquals(3, lines.size());
     }
 
-    private boolean look(long mebibytes, boolean refused) {
-        return fullness.look(mebibytes * MIB, 100 * MIB, refused, nowNs);
+    private boolean update(long mebibytes, boolean refused) {
+        return fullness.update(mebibytes * MIB, 100 * MIB, refused, nowNs);
     }
 }

@@ -22,8 +22,8 @@ import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.KvSnapshot;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Lifetimes;
+import io.balsa.kv.store.ScriptRun;
 import io.balsa.kv.store.Sessions;
-import io.balsa.kv.store.Trial;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;
 
@@ -107,11 +107,11 @@ final class LifetimesAndDatesTest extends AtLevel2 {
         alone.apply(2, 1, encoder.buffer(), 0, length);
         final Command script = call("EVAL", "redis.call('TIME') redis.call('SET', 'lock', 'me', 'PX', 100) "
             + "redis.call('APPEND', 'lock', '!')", "0");
-        final Trial.Bounds bounds = new Trial.Bounds(Long.MAX_VALUE, Levels.MONOTONIC_TIME, () -> false);
+        final ScriptRun.Bounds bounds = new ScriptRun.Bounds(Long.MAX_VALUE, Levels.MONOTONIC_TIME, () -> false);
         final Command hurried =
-            new Trial(alone.view(), new Scripts()::execute, bounds, 1).effectsOf(script, START + 10);
+            new ScriptRun(alone.view(), new Scripts()::execute, bounds, 1).effectsOf(script, START + 10);
         final Command patient =
-            new Trial(alone.view(), new Scripts()::execute, bounds, 1).effectsOf(script, Long.MAX_VALUE);
+            new ScriptRun(alone.view(), new Scripts()::execute, bounds, 1).effectsOf(script, Long.MAX_VALUE);
         alone.onDate(START + 2 * HOUR);
         alone.onTime(3, START + 7);
 

@@ -16,7 +16,7 @@ import io.balsa.kv.script.Scripts;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.KvView;
-import io.balsa.kv.store.Trial;
+import io.balsa.kv.store.ScriptRun;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.checks.Violation;
@@ -34,7 +34,7 @@ public final class SimClerk {
     private static final long MILLISECOND = 1_000_000;
     private static final long FIRST_PAUSE_NS = 2 * MILLISECOND;
     private static final long LONGEST_PAUSE_NS = 16 * MILLISECOND;
-    private static final long FIRST_PATIENCE_NS = 400 * MILLISECOND;
+    private static final long FIRST_TIMEOUT_NS = 400 * MILLISECOND;
     private static final long NO_SESSION = 0;
     private static final int NOWHERE = -1;
 
@@ -108,15 +108,15 @@ public final class SimClerk {
             store.lab().sleep(1);
             final KvView view = store.machine(store.lab().random().nextInt(reached.length)).view();
             if (view.knowsTime()) {
-                reply = write(new Trial(view, new Scripts()::execute,
-                    new Trial.Bounds(Long.MAX_VALUE, Levels.newest(), () -> false), 0)
+                reply = write(new ScriptRun(view, new Scripts()::execute,
+                    new ScriptRun.Bounds(Long.MAX_VALUE, Levels.newest(), () -> false), 0)
                     .effectsOf(command, Long.MAX_VALUE));
             }
         }
         return reply;
     }
 
-    /** Has the leader's {@link Trials} run a script behind the entries under way. */
+    /** Has the leader's {@link ScriptRunner} run a script behind the entries under way. */
     public KvReply evaluate(Command script) {
         KvReply reply = write(script);
         while (reply.equals(Effects.OUTDATED)) {
@@ -133,7 +133,7 @@ public final class SimClerk {
             round.add(new Request.InSession(session, lastExecuted + 1 + round.size(), lastExecuted, write));
         }
         final List<KvReply> replies = new ArrayList<>();
-        for (final KvReply reply : store.callAll(this, next, round, FIRST_PATIENCE_NS)) {
+        for (final KvReply reply : store.callAll(this, next, round, FIRST_TIMEOUT_NS)) {
             if (reply.equals(Effects.OUTDATED) || (reply instanceof KvReply.Failure why && !isOfTheCommand(why))) {
                 break;
             }
@@ -178,15 +178,15 @@ public final class SimClerk {
     }
 
     private KvReply ask(Request request) {
-        long patience = FIRST_PATIENCE_NS;
+        long timeout = FIRST_TIMEOUT_NS;
         long pause = FIRST_PAUSE_NS;
         while (true) {
             final int asked = next;
             final long before = store.lab().nowNs();
-            final KvReply reply = store.call(this, asked, request, patience);
+            final KvReply reply = store.call(this, asked, request, timeout);
             if (reply == null) {
-                if (store.lab().nowNs() - before >= patience) {
-                    patience *= 2; // the whole group may be slow: who asks again too soon makes it slower
+                if (store.lab().nowNs() - before >= timeout) {
+                    timeout *= 2; // the whole group may be slow: who asks again too soon makes it slower
                 }
                 deadEnd = asked;
                 tryAnother();

@@ -21,8 +21,8 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.SimLab;
 import org.agrona.DirectBuffer;
 
-/** Gives one simulated process its routes and its {@link Trials}, whose steps are events in virtual time. */
-final class SimServer implements Replica, Trials.Driver {
+/** Gives one simulated process its routes and its {@link ScriptRunner}, whose steps are events in virtual time. */
+final class SimServer implements Replica, ScriptRunner.Driver {
     private static final long LONGEST_STEP_NS = 300_000;
 
     private final SimLab<KvReply> lab;
@@ -30,7 +30,7 @@ final class SimServer implements Replica, Trials.Driver {
     private final KvStateMachine machine;
     private final int highestLevel;
     private final BooleanSupplier lives;
-    private final Trials trials;
+    private final ScriptRunner runner;
     /** By session: the number that it sent last, and how often. It stands for the count of a {@link Pipeline}. */
     private final Map<Long, Repeats> repeats = new HashMap<>();
     private Route round;
@@ -46,7 +46,7 @@ final class SimServer implements Replica, Trials.Driver {
         this.machine = machine;
         this.highestLevel = highestLevel;
         this.lives = lives;
-        trials = new Trials(machine, local(), new GrowthGate(machine), new LevelGate(this, machine),
+        runner = new ScriptRunner(machine, local(), new GrowthGate(machine), new LevelGate(this, machine),
             new ScriptCalls()::execute, this);
     }
 
@@ -56,7 +56,7 @@ final class SimServer implements Replica, Trials.Driver {
 
     /** Takes a write, which begins a round unless it follows the one that was taken last. */
     Attempt submit(Request.InSession write, boolean follows) {
-        round = follows ? round : new TrialRoute(local(), trials);
+        round = follows ? round : new ScriptRoute(local(), runner);
         final Repeats seen = repeats.merge(write.client(), new Repeats(write.sequence(), 0),
             (old, first) -> old.sequence == first.sequence ? new Repeats(old.sequence, old.count + 1) : first);
         return round.resubmit(write.client(), write.sequence(), write.acknowledged(), write.command(), seen.count);
@@ -82,7 +82,7 @@ final class SimServer implements Replica, Trials.Driver {
         lab.after(pauseNs + lab.random().nextLong(LONGEST_STEP_NS), () -> {
             if (scheduled == lastScheduled && step != null && lives.getAsBoolean()) {
                 final long nextNs = step.getAsLong();
-                if (nextNs == Trials.ENDED) {
+                if (nextNs == ScriptRunner.ENDED) {
                     step = null;
                 } else if (scheduled == lastScheduled) {
                     schedule(nextNs);

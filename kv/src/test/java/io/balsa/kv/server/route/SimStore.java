@@ -22,7 +22,7 @@ import io.balsa.raft.testkit.SimNetwork;
 
 /**
  * The store on simulated servers: the real state machine, sessions and all, on real nodes, reached by the real
- * {@link TrialRoute}. Only sockets and threads are not there: a client's request and the reply to it travel as the
+ * {@link ScriptRoute}. Only sockets and threads are not there: a client's request and the reply to it travel as the
  * labs' network lets them, and a server answers each request for itself, as it does a connection that is never
  * forwarded.
  */
@@ -146,23 +146,23 @@ public final class SimStore implements AutoCloseable {
      *
      * @return null: none has come, and whether the request got there is not known
      */
-    KvReply call(SimClerk clerk, int server, Request request, long patienceNs) {
+    KvReply call(SimClerk clerk, int server, Request request, long timeoutNs) {
         calls++;
         final RemoteCall call = new RemoteCall(clerk, server, request);
         call.send();
-        call.ended.await(patienceNs);
+        call.ended.await(timeoutNs);
         return call.reply;
     }
 
     /** Sends writes that arrive as one round, and returns the replies up to the first that is missing. */
-    List<KvReply> callAll(SimClerk clerk, int server, List<Request> writes, long patienceNs) {
+    List<KvReply> callAll(SimClerk clerk, int server, List<Request> writes, long timeoutNs) {
         calls++;
         final List<RemoteCall> round = writes.stream().map(write -> new RemoteCall(clerk, server, write)).toList();
         round.getFirst().behind = round.subList(1, round.size());
         round.getFirst().send();
         final List<KvReply> replies = new ArrayList<>();
         for (final RemoteCall call : round) {
-            call.ended.await(patienceNs);
+            call.ended.await(timeoutNs);
             if (call.reply == null) {
                 break;
             }

@@ -4,17 +4,17 @@ import io.balsa.kv.resp.Call;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 
-/** Hands calls to the replica in this process. While scripts run, all writes go by way of its {@link Trials}. */
-final class TrialRoute implements Route {
+/** Hands calls to the replica in this process. While scripts run, all writes go by way of its {@link ScriptRunner}. */
+final class ScriptRoute implements Route {
     private final LocalRoute local;
-    private final Trials trials;
+    private final ScriptRunner runner;
     private Caller caller = Caller.ANONYMOUS;
     /** The write of this round that the trials got last, or null. */
     private QueuedWrite last;
 
-    TrialRoute(LocalRoute local, Trials trials) {
+    ScriptRoute(LocalRoute local, ScriptRunner runner) {
         this.local = local;
-        this.trials = trials;
+        this.runner = runner;
     }
 
     @Override
@@ -24,11 +24,11 @@ final class TrialRoute implements Route {
 
     @Override
     public Attempt resubmit(long client, long sequence, long acknowledged, Command command, int outdated) {
-        if (!command.runsAtLeader() && !trials.isActive()) {
+        if (!command.runsAtLeader() && !runner.isActive()) {
             return local.submit(client, sequence, acknowledged, command);
         }
         final QueuedWrite write = new QueuedWrite(caller, client, sequence, acknowledged, command, outdated);
-        trials.submit(write, last);
+        runner.submit(write, last);
         last = write;
         return write;
     }

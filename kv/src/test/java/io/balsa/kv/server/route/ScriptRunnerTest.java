@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Takes the steps of the {@link Trials} by hand, to see when a script is proposed and when it waits. */
+/** Takes the steps of the {@link ScriptRunner} by hand, to see when a script is proposed and when it waits. */
 @Timeout(60)
-final class TrialStepsTest implements Trials.Driver {
+final class ScriptRunnerTest implements ScriptRunner.Driver {
     private static final long START = 1_800_000_000_000L;
     private static final String LONG = "v".repeat(900_000);
 
@@ -42,9 +42,9 @@ final class TrialStepsTest implements Trials.Driver {
         new FakeCluster(Sessions.Bounds.DEFAULT, List.of(new HeapShare(24 << 20, 64 << 20)));
     private final KvStateMachine machine = cluster.machines.getFirst();
     private final GrowthGate gate = new GrowthGate(machine);
-    private final Trials trials = new Trials(machine, local(), gate, new LevelGate(cluster.member(0), machine),
-        new ScriptCalls()::execute, this);
-    private final Route route = new TrialRoute(local(), trials);
+    private final ScriptRunner runner = new ScriptRunner(machine, local(), gate,
+        new LevelGate(cluster.member(0), machine), new ScriptCalls()::execute, this);
+    private final Route route = new ScriptRoute(local(), runner);
     private LongSupplier step;
     private long session;
     private long sequence;
@@ -134,7 +134,7 @@ final class TrialStepsTest implements Trials.Driver {
 
     @ParameterizedTest
     @ValueSource(strings = {"APPEND", "DEL", "FLUSHALL"})
-    void aForecastTakesNoMoreMemoryThanOneRequest(String write) throws Exception {
+    void aSpeculativeStateTakesNoMoreMemoryThanOneRequest(String write) throws Exception {
         fill(20);
         cluster.shutGate();
         for (int i = 0; i < 20; i++) {
@@ -148,7 +148,7 @@ final class TrialStepsTest implements Trials.Driver {
     }
 
     @Test
-    void theLastForecastKeepsNoValueThatLaterWritesReplace() throws Exception {
+    void theLastSpeculativeStateKeepsNoValueThatLaterWritesReplace() throws Exception {
         fill(1);
         final WeakReference<byte[]> old =
             new WeakReference<>(machine.view().string(RandomWords.bytes(List.of("k0")).getFirst()));
@@ -172,7 +172,7 @@ final class TrialStepsTest implements Trials.Driver {
     }
 
     @Test
-    void theGateRefusesNoGrowthThatWasMeasuredOnAForecast() throws Exception {
+    void theGateRefusesNoGrowthThatWasMeasuredOnASpeculativeState() throws Exception {
         fill(26);
         cluster.fates.add(FakeCluster.Fate.REFUSE_DISK_FULL);
         cluster.shutGate();

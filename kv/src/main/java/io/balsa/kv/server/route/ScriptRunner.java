@@ -13,15 +13,15 @@ import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.server.route.Route.Unsent;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Effects;
-import io.balsa.kv.store.Forecast;
 import io.balsa.kv.store.KvStateMachine;
-import io.balsa.kv.store.Trial;
+import io.balsa.kv.store.ScriptRun;
+import io.balsa.kv.store.SpeculativeState;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Runs the scripts of a leader one after the other, each on the {@link Forecast} of the entries before it, and proposes
- * their effects. Every reply comes from an entry, and every member checks there what the script has read. So nothing
- * here is needed for safety; these rules keep outdated entries rare:
+ * Runs the scripts of a leader one after the other, each on the {@link SpeculativeState} of the entries before it, and
+ * proposes their effects. Every reply comes from an entry, and every member checks there what the script has read. So
+ * nothing here is needed for safety; these rules keep outdated entries rare:
  * <ul>
  * <li>Plain writes pass a running script. If they change what it has read, it runs again and holds them back.
  * <li>A script whose entry could not name what it read waits until the entries under way are applied. Scripts that came
@@ -32,7 +32,7 @@ import io.balsa.raft.spi.Levels;
  * as often again, it is refused.
  * </ul>
  */
-final class Trials {
+final class ScriptRunner {
     /** What {@link #step} returns when it needs no further call. */
     static final long ENDED = -1;
 
@@ -83,8 +83,8 @@ final class Trials {
     private Attempt aloneAttempt;
 
     /** Makes the trials of a node; {@code local} is theirs alone, and {@code scripts} executes EVAL and its like. */
-    Trials(KvStateMachine machine, LocalRoute local, GrowthGate gate, LevelGate levels,
-           BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Driver driver) {
+    ScriptRunner(KvStateMachine machine, LocalRoute local, GrowthGate gate, LevelGate levels,
+                 BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Driver driver) {
         this.gate = gate;
         this.levels = levels;
         this.scripts = scripts;
@@ -139,7 +139,7 @@ final class Trials {
             order.moveScriptsTo(due); // those behind a held write, whose call to wake a drain has used up
             return due.isEmpty() ? linger(nowNs) : 0;
         }
-        if (inFlight.misleads() && !isDrained) {
+        if (inFlight.isUnreliable() && !isDrained) {
             return drain();
         }
         run(due.removeFirst(), isDrained);
@@ -201,54 +201,54 @@ final class Trials {
     /** Returns the attempt of the script's entry, or its refusal; null when it has to wait for those under way. */
     private Attempt propose(QueuedWrite script) {
         final int level = levels.level();
-        Forecast forecast = forecast(level);
-        if (forecast == null) {
+        SpeculativeState state = speculate(level);
+        if (state == null) {
             return awaitAll(script);
         }
         if (script.hasWaited
-            && (script.awaitedKey == null ? forecast.hasChanges() : forecast.hasChanged(script.awaitedKey))) {
+            && (script.awaitedKey == null ? state.hasChanges() : state.hasChanged(script.awaitedKey))) {
             return null; // a run would only find the same again
         }
         try {
-            while (forecast.view().knowsTime()) {
+            while (state.view().knowsTime()) {
                 final long endNs = driver.nowNs() + LONGEST_RUN_NS;
-                final Trial trial = new Trial(forecast, scripts,
-                    new Trial.Bounds(gate.room(), level, () -> driver.nowNs() - endNs > 0), driver.seed());
-                final Command effects = trial.effectsOf(script.command, latest(script, forecast));
+                final ScriptRun run = new ScriptRun(state, scripts,
+                    new ScriptRun.Bounds(gate.room(), level, () -> driver.nowNs() - endNs > 0), driver.seed());
+                final Command effects = run.effectsOf(script.command, latest(script, state));
                 boolean isOvertaken = false;
                 do {
-                    final Attempt attempt = order.offerUnlessOvertaken(script, effects, trial.growth());
-                    if (attempt != null && lacksRoom(attempt) && forecast.hasChanges()) {
+                    final Attempt attempt = order.offerUnlessOvertaken(script, effects, run.growth());
+                    if (attempt != null && lacksRoom(attempt) && state.hasChanges()) {
                         script.unclaim();
                         return awaitAll(script);
                     }
                     if (attempt != null) {
                         if (!isOvertaken && !attempt.isRefused()) {
-                            inFlight.extend(trial.forecastAfter(effects), gate.allowance());
+                            inFlight.extend(run.stateAfter(effects), gate.allowance());
                         }
                         return attempt;
                     }
                     isOvertaken = true;
-                    forecast = forecast(level);
-                    if (forecast == null) {
+                    state = speculate(level);
+                    if (state == null) {
                         return awaitAll(script);
                     }
-                } while (forecast.admits(effects));
+                } while (state.admits(effects));
             }
             return Unsent.OVERLOADED;
-        } catch (Trial.TooEarlyException e) {
+        } catch (ScriptRun.TooEarlyException e) {
             script.hasWaited = true;
             script.awaitedKey = e.key;
             return null;
-        } catch (Trial.NoRoomException e) {
-            return forecast.hasChanges() ? awaitAll(script) : new Unsent(new Result.Refused(gate.refusal(), false));
-        } catch (Trial.LevelException e) {
-            return forecast.hasChanges() ? awaitAll(script) : new AwaitedLevel(levels, e);
+        } catch (ScriptRun.NoRoomException e) {
+            return state.hasChanges() ? awaitAll(script) : new Unsent(new Result.Refused(gate.refusal(), false));
+        } catch (ScriptRun.LevelException e) {
+            return state.hasChanges() ? awaitAll(script) : new AwaitedLevel(levels, e);
         }
     }
 
-    private Forecast forecast(int level) {
-        return inFlight.forecast(level < Levels.PIPELINED_SCRIPTS, gate.allowance());
+    private SpeculativeState speculate(int level) {
+        return inFlight.speculate(level < Levels.PIPELINED_SCRIPTS, gate.allowance());
     }
 
     private static boolean lacksRoom(Attempt attempt) {
@@ -264,9 +264,9 @@ final class Trials {
     }
 
     /** After an outdated run the view shows this request's own entry, so its time lies within the request. */
-    private long latest(QueuedWrite script, Forecast forecast) {
+    private long latest(QueuedWrite script, SpeculativeState state) {
         return script.outdated > 0 ? Long.MAX_VALUE
-            : forecast.view().now() + (inFlight.isBusy(driver.nowNs()) ? busySlackMs() : IDLE_SLACK_MS);
+            : state.view().now() + (inFlight.isBusy(driver.nowNs()) ? busySlackMs() : IDLE_SLACK_MS);
     }
 
     private long busySlackMs() {

@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/** Runs the {@link Trials} on a virtual thread, which lives while scripts come. */
-final class TrialThread implements Trials.Driver {
+/** Runs the {@link ScriptRunner} on a virtual thread, which lives while scripts come. */
+final class ScriptThread implements ScriptRunner.Driver {
     private static final long SLICE_NS = 1_000_000;
 
     private volatile Thread thread;
@@ -20,7 +20,7 @@ final class TrialThread implements Trials.Driver {
     @SuppressWarnings("ThreadPriorityCheck") // a virtual thread is never preempted
     private static void run(LongSupplier step) {
         long yieldedNs = System.nanoTime();
-        for (long pauseNs = take(step); pauseNs != Trials.ENDED; pauseNs = take(step)) {
+        for (long pauseNs = take(step); pauseNs != ScriptRunner.ENDED; pauseNs = take(step)) {
             if (pauseNs > 0) {
                 LockSupport.parkNanos(pauseNs);
                 yieldedNs = System.nanoTime();

@@ -12,21 +12,21 @@ import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ForecastTest {
+class SpeculativeStateTest {
     @ParameterizedTest
     @ValueSource(strings = {"GET a", "SET a 1 PX 500;INCR a", "RPUSH l x y;LPOP l;XADD s * f v", "SET a x;INCR a;DEL a",
         "SET a 1;SETRANGE b 0 x;FLUSHALL;SADD c m"})
-    void aTrialPredictsWhatItsEntryDoes(String calls) {
-        final Forecast before = Forecast.of(KvView.EMPTY.at(new Moment(1_000, 2_000)));
-        final Trial trial = new Trial(before, (script, host) -> {
+    void aRunPredictsWhatItsEntryDoes(String calls) {
+        final SpeculativeState before = SpeculativeState.of(KvView.EMPTY.at(new Moment(1_000, 2_000)));
+        final ScriptRun run = new ScriptRun(before, (script, host) -> {
             Stream.of(calls.split(";")).forEach(call -> host.call(words(call)));
             return KvReply.Ok.OK;
-        }, new Trial.Bounds(1 << 20, Levels.PIPELINED_SCRIPTS, () -> false), 0);
+        }, new ScriptRun.Bounds(1 << 20, Levels.PIPELINED_SCRIPTS, () -> false), 0);
         final Command eval = new Command(OpCode.CALL, words("EVAL script 0"), Needs.READ_RIGHT | Needs.WRITE_RIGHT);
-        final Command effects = trial.effectsOf(eval, Long.MAX_VALUE);
+        final Command effects = run.effectsOf(eval, Long.MAX_VALUE);
 
         final KvView executed = before.after(effects).view();
-        final KvView predicted = trial.forecastAfter(effects).view();
+        final KvView predicted = run.stateAfter(effects).view();
         assertEquals(calls.startsWith("GET"), before.view().revision() == predicted.revision());
         assertEquals(executed, predicted);
         assertEquals(executed.revision(), predicted.revision());

@@ -21,15 +21,15 @@ import io.balsa.kv.wire.OpCode;
 import org.junit.jupiter.api.Test;
 
 /** Replies that are longer than the follower expected stay within its budget. */
-final class CouriersTest {
+final class ForwardBatcherTest {
     private static final int ROOM = 1 << 20;
     private static final Command GET = command(OpCode.GET, "k");
 
     private final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     private final ForwardedReplies room = new ForwardedReplies(ROOM);
     private final AtomicInteger transferred = new AtomicInteger();
-    private final Couriers couriers = new Couriers(byNs -> Optional.of(new Leader()));
-    private final SharedRoute round = new SharedRoute(couriers, room, deadlineNs);
+    private final ForwardBatcher batcher = new ForwardBatcher(byNs -> Optional.of(new Leader()));
+    private final SharedRoute round = new SharedRoute(batcher, room, deadlineNs);
     private int replyBytes;
 
     private final class Leader implements Route, Attempt {
@@ -74,7 +74,7 @@ final class CouriersTest {
         replyBytes = bytes;
         final List<Attempt> attempts = Stream.generate(() -> call.apply(round)).limit(64).toList();
         round.flush();
-        couriers.dispatch();
+        batcher.dispatch();
         return attempts.stream().filter(one -> one.await(deadlineNs) instanceof Result.Answered).count();
     }
 
@@ -84,7 +84,7 @@ final class CouriersTest {
     }
 
     @Test
-    void longLooksEndTheTrip() {
+    void longLooksEndTheBatch() {
         assertEquals(0, answeredOf64(ROOM, way -> way.submit(new Call.Point(GET))));
         assertEquals(1, transferred.get());
     }

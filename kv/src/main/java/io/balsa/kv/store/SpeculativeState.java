@@ -7,26 +7,26 @@ import java.util.List;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Predicts the state that the entries under way will leave, so that a {@link Trial} need not wait for their commit. It
- * may be wrong: the {@link Effects} of the trial then do not hold at their entry. Never changes.
+ * Predicts the state that the entries under way will leave, so that a {@link ScriptRun} need not wait for their commit.
+ * It may be wrong: the {@link Effects} of the run then do not hold at their entry. Never changes.
  *
  * @param applied   the state that the prediction began with
  * @param view      the predicted state; its revisions above those of {@code applied} are invented
  * @param keptBytes an estimate of what it keeps alive beside the state: its own copies, and the values they replace
  */
-public record Forecast(KvView applied, KvView view, long keptBytes) {
+public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
     /** Returns the forecast with no entry under way. */
-    public static Forecast of(KvView applied) {
-        return new Forecast(applied, applied, 0);
+    public static SpeculativeState of(KvView applied) {
+        return new SpeculativeState(applied, applied, 0);
     }
 
     /** Returns the same keys at another time. */
-    public Forecast at(Moment moment) {
-        return moment.equals(view.moment()) ? this : new Forecast(applied, view.at(moment), keptBytes);
+    public SpeculativeState at(Moment moment) {
+        return moment.equals(view.moment()) ? this : new SpeculativeState(applied, view.at(moment), keptBytes);
     }
 
     /** Returns the forecast with one more entry, as a member would execute it now. */
-    public Forecast after(Command command) {
+    public SpeculativeState after(Command command) {
         if (command.isRead()) {
             return this;
         }
@@ -58,7 +58,7 @@ public record Forecast(KvView applied, KvView view, long keptBytes) {
         return view.revision(key) > applied.revision();
     }
 
-    Forecast with(Draft draft, Command command) {
+    SpeculativeState with(Draft draft, Command command) {
         // The arguments and the copied parts count twice, since they may replace as much.
         long bytes = 2 * draft.work().keptBytes();
         for (final byte[] argument : command.arguments()) {
@@ -72,7 +72,7 @@ public record Forecast(KvView applied, KvView view, long keptBytes) {
                 case Draft.Published published -> 0;
             };
         }
-        return new Forecast(applied, draft.view().at(view.moment()), keptBytes + bytes);
+        return new SpeculativeState(applied, draft.view().at(view.moment()), keptBytes + bytes);
     }
 
     private static long bytesOf(KvView keys, byte[] key) {

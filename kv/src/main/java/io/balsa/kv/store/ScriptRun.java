@@ -22,7 +22,7 @@ import io.balsa.raft.spi.Levels;
  * Runs a command at the leader, on a view, to learn its {@link Effects}. Scripts run this way, so that no other member
  * runs Lua; so do commands such as COPY, whose need of memory depends on the keys.
  */
-public final class Trial extends Execution {
+public final class ScriptRun extends Execution {
     private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply must fit one log "
         + "entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script or transaction");
     /** The log gets only the writes that succeeded, so no RESTORE below that level has ever held a stream. */
@@ -80,7 +80,7 @@ public final class Trial extends Execution {
     private record Write(List<byte[]> words, int eventsBefore) {
     }
 
-    private final Forecast forecast;
+    private final SpeculativeState state;
     private final KvView view;
     private final TracedDraft draft;
     private final BiFunction<List<byte[]>, ScriptHost, KvReply> scripts;
@@ -92,26 +92,27 @@ public final class Trial extends Execution {
     private boolean draftPredicts;
 
     /** Prepares one trial; {@code scripts} executes EVAL and its relatives. */
-    public Trial(KvView view, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
-        this(Forecast.of(view), scripts, bounds, seed);
+    public ScriptRun(KvView view, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
+        this(SpeculativeState.of(view), scripts, bounds, seed);
     }
 
     /** Prepares a trial behind the entries that are under way. */
-    public Trial(Forecast forecast, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
-        this(forecast, new TracedDraft(forecast, seed), scripts, bounds);
+    public ScriptRun(SpeculativeState state, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds,
+                     long seed) {
+        this(state, new TracedDraft(state, seed), scripts, bounds);
     }
 
-    private Trial(Forecast forecast, TracedDraft draft, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts,
-                  Bounds bounds) {
+    private ScriptRun(SpeculativeState state, TracedDraft draft, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts,
+                      Bounds bounds) {
         super(draft);
-        this.forecast = forecast;
+        this.state = state;
         this.view = draft.view();
         this.draft = draft;
         this.scripts = scripts;
         this.bounds = bounds;
         final boolean counts = bounds.level >= Levels.COUNTED_WORK;
-        bound(Work.ofTrial(counts ? Work.STEPS : Long.MAX_VALUE, HeapShare.allowance(view.heapBytes(), bounds.room)),
-            counts);
+        final long allowance = HeapShare.allowance(view.heapBytes(), bounds.room);
+        bound(Work.ofScriptRun(counts ? Work.STEPS : Long.MAX_VALUE, allowance), counts);
     }
 
     /**
@@ -142,7 +143,7 @@ public final class Trial extends Execution {
             writes.stream().map(Write::words).toList(), reply,
             view.moment().hasDate() ? OptionalLong.of(view.moment().dateAhead()) : OptionalLong.empty(),
             predicted).command(rights);
-        if (!effects.fits() && forecast.hasChanges()) {
+        if (!effects.fits() && state.hasChanges()) {
             throw new TooEarlyException(null); // the entry of this failure names nothing that was read
         }
         draftPredicts = effects.fits() && command.op() != OpCode.TRANSACTION; // a watched key may stop a transaction
@@ -153,7 +154,7 @@ public final class Trial extends Execution {
     }
 
     private List<KeyContent> predicted() {
-        if (!forecast.hasChanges()) {
+        if (!state.hasChanges()) {
             return List.of();
         }
         // Every member takes the digests, at each replay again, and no step counts them.
@@ -170,8 +171,8 @@ public final class Trial extends Execution {
     }
 
     /** Returns the trial's forecast with its effects as the next entry, mostly without executing them again. */
-    public Forecast forecastAfter(Command effects) {
-        return draftPredicts ? forecast.with(draft, effects) : forecast.after(effects);
+    public SpeculativeState stateAfter(Command effects) {
+        return draftPredicts ? state.with(draft, effects) : state.after(effects);
     }
 
     /** Returns the most bytes that the state had grown by during the trial. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script runs at the leader, and takes effect once, at a place in the log where what it read still holds. */
-final class TrialsTest extends AtLevel2 {
+final class ScriptRunsTest extends AtLevel2 {
     private static final String ADD = "local n = (redis.call('get', KEYS[1]) or 0) + 1 "
         + "redis.call('set', KEYS[1], n) return n";
 

@@ -6,8 +6,8 @@ import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
 
-/** Holds one call that the {@link Couriers} take to the leader. A look has no session numbers. */
-final class Errand extends ReplicaCall {
+/** Holds one call that the {@link ForwardBatcher} take to the leader. A look has no session numbers. */
+final class ForwardedCall extends ReplicaCall {
     private static final Result UNSENT = Route.Unsent.OVERLOADED.await(0);
     private static final Result DROPPED = new Result.Lost("this node had no room for the reply");
 
@@ -25,7 +25,7 @@ final class Errand extends ReplicaCall {
     /** Set by the courier that sends it, or by a caller that gives up first. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
 
-    Errand(Round round, Call call, long client, long sequence, long acknowledged) {
+    ForwardedCall(Round round, Call call, long client, long sequence, long acknowledged) {
         this.round = round;
         this.call = call;
         this.client = client;
