@@ -26,7 +26,8 @@ class ArchitectureTest {
     private static final String SERVER = "io.balsa.kv.server";
     /** From the bottom up. The types beside {@link RespServer} come first, and that class last. */
     private static final List<String> SERVER_LAYERS =
-        List.of("", ".net", ".route", ".access", ".admin", ".pubsub", ".connection");
+        List.of("", ".net", ".route", ".forward", ".script", ".pipeline", ".access", ".admin", ".pubsub",
+            ".connection");
 
     @Test
     void noTwoPackagesNeedEachOther() {
@@ -42,6 +43,13 @@ class ArchitectureTest {
                 && layer(tie.getOriginClass()) < layer(tie.getTargetClass()))
             .map(Dependency::getDescription).toList();
         assertEquals(List.of(), wrong);
+    }
+
+    /** The other direction is against the order of the layers. Only the pipeline brings the two together. */
+    @Test
+    void scriptsKnowNothingOfForwarding() {
+        noClasses().that().resideInAPackage(SERVER + ".script")
+            .should().dependOnClassesThat().resideInAPackage(SERVER + ".forward").check(KV);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 
 import io.balsa.kv.server.net.Origin;
-import io.balsa.kv.server.route.Router;
+import io.balsa.kv.server.pipeline.Router;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.monitor.Access;

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
-import io.balsa.kv.server.route.Pipeline;
-import io.balsa.kv.server.route.Router;
-import io.balsa.kv.server.route.SessionPool;
+import io.balsa.kv.server.pipeline.Pipeline;
+import io.balsa.kv.server.pipeline.Router;
+import io.balsa.kv.server.pipeline.SessionPool;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.KvStateMachine;

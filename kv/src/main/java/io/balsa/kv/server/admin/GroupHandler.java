@@ -10,7 +10,7 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.server.Replica;
-import io.balsa.kv.server.route.Router;
+import io.balsa.kv.server.pipeline.Router;
 
 /** Answers requests about the group's members and its leader, where the node beside it leads. */
 public final class GroupHandler {

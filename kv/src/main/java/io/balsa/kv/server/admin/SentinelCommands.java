@@ -11,8 +11,8 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest.Sentinel;
 import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.forward.Forwarder;
 import io.balsa.kv.server.net.Response;
-import io.balsa.kv.server.route.Forwarder;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
 

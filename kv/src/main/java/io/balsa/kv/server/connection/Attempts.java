@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.server.pipeline.KeyWaiters;
+import io.balsa.kv.server.pipeline.Pipeline;
 import io.balsa.kv.server.route.ConnectionReads;
-import io.balsa.kv.server.route.KeyWaiters;
-import io.balsa.kv.server.route.Pipeline;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.store.Item;
 import io.balsa.kv.store.KvStateMachine;

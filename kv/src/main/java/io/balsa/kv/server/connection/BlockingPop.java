@@ -10,7 +10,7 @@ import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.ValueType;
 import io.balsa.kv.resp.Call;
-import io.balsa.kv.server.route.KeyWaiters;
+import io.balsa.kv.server.pipeline.KeyWaiters;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Item;
 import io.balsa.kv.wire.OpCode;

@@ -4,10 +4,10 @@ import java.util.concurrent.atomic.LongAdder;
 
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.server.forward.ClientPaths;
+import io.balsa.kv.server.forward.Upstreams;
 import io.balsa.kv.server.pubsub.Channels;
 import io.balsa.kv.server.pubsub.LeaderWatch;
-import io.balsa.kv.server.route.ClientPaths;
-import io.balsa.kv.server.route.Upstreams;
 
 /**
  * Holds what the connections of a node share to answer a {@link NodeRequest}.

@@ -8,8 +8,8 @@ import io.balsa.kv.server.access.NodeAccess;
 import io.balsa.kv.server.admin.ClientSnapshots;
 import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.net.WebPages;
-import io.balsa.kv.server.route.Router;
-import io.balsa.kv.server.route.SessionPool;
+import io.balsa.kv.server.pipeline.Router;
+import io.balsa.kv.server.pipeline.SessionPool;
 import io.balsa.kv.store.KvStateMachine;
 
 /** What all connections of a node use. */

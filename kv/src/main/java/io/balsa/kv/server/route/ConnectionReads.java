@@ -42,7 +42,7 @@ public final class ConnectionReads {
     }
 
     /** Returns the memory for the replies; null where they are not counted. */
-    ReplyRoom room() {
+    public ReplyRoom room() {
         return room;
     }
 
@@ -80,7 +80,7 @@ public final class ConnectionReads {
     }
 
     /** Returns what the reads of this batch ask of the replica. */
-    Reading needed() {
+    public Reading needed() {
         if (ofBatch == null) {
             return Reading.LEADER;
         }

@@ -23,12 +23,12 @@ public final class GrowthGate {
     private final Fullness fullness = new Fullness(GuardedLogger.of("io.balsa.kv.server.GrowthGate")::log);
     private volatile long followersLimit = Long.MAX_VALUE;
 
-    GrowthGate(KvStateMachine machine) {
+    public GrowthGate(KvStateMachine machine) {
         this.machine = machine;
     }
 
     /** Sets the least that a follower's heap has for the state. */
-    void followersLimit(long bytes) {
+    public void followersLimit(long bytes) {
         followersLimit = bytes;
     }
 
@@ -54,12 +54,12 @@ public final class GrowthGate {
     }
 
     /** Returns by how many bytes the state may still grow. */
-    long room() {
+    public long room() {
         return Math.max(0, limit() - machine.heapBytes());
     }
 
     /** Returns the memory that one request may take beside the state, at every member. */
-    long allowance() {
+    public long allowance() {
         return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - underWay.get()));
     }
 
@@ -80,7 +80,7 @@ public final class GrowthGate {
     }
 
     /** Notes that a write is refused, and returns its answer. */
-    KvReply.Failure refusal() {
+    public KvReply.Failure refusal() {
         fullness.update(machine.heapBytes(), limit(), true, System.nanoTime());
         return new KvReply.Failure(KvReply.Code.OOM, "command not allowed: the state takes "
             + HeapShare.mebibytes(machine.heapBytes()) + " of the " + HeapShare.mebibytes(limit())

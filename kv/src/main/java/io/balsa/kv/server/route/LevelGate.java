@@ -37,13 +37,13 @@ public final class LevelGate {
     private final KvStateMachine machine;
     private final AtomicReference<AtFirstLevel> atFirstLevel = new AtomicReference<>();
 
-    LevelGate(Replica replica, KvStateMachine machine) {
+    public LevelGate(Replica replica, KvStateMachine machine) {
         this.replica = replica;
         this.machine = machine;
     }
 
     /** Returns the highest level that this node knows to be committed. */
-    int level() {
+    public int level() {
         return replica.leadership().level();
     }
 
@@ -54,7 +54,7 @@ public final class LevelGate {
     }
 
     /** Tells whether all slots may be submitted. Does not wait. */
-    boolean passes(List<Slot> slots) {
+    public boolean passes(List<Slot> slots) {
         if (level() >= Levels.newest() && machine.view().knowsTime()) {
             return true; // every command does, and none need be parsed for its level
         }
@@ -71,7 +71,7 @@ public final class LevelGate {
     }
 
     /** Waits until all slots may be submitted, or refuses those that may not. */
-    void await(List<Slot> slots, Reading reading, long deadlineNs) {
+    public void await(List<Slot> slots, Reading reading, long deadlineNs) {
         final List<Slot> held = slots.stream().filter(this::isHeld).toList();
         if (held.isEmpty()) {
             return;

@@ -45,13 +45,13 @@ public final class LocalRoute implements Route {
     /** One question serves all reads of a round: it is asked after all of them arrived. */
     private ReadBarrier barrier;
 
-    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
+    public LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
         this(replica, machine, gate, null, new ConnectionReads(), () -> true);
     }
 
     /** Makes the route of one connection. Where {@code shared} asks for its reads, nothing here waits. */
-    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared, ConnectionReads reads,
-               BooleanSupplier usersAreConfirmed) {
+    public LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared,
+                      ConnectionReads reads, BooleanSupplier usersAreConfirmed) {
         this.replica = replica;
         this.machine = machine;
         this.gate = gate;
@@ -89,7 +89,7 @@ public final class LocalRoute implements Route {
     }
 
     /** Hands over the effects of a trial, which has measured their growth. */
-    Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
+    public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
         if (couldEndEarly(effects)) {
             return new Unsent(TIME_LAGS);
         }
@@ -99,7 +99,7 @@ public final class LocalRoute implements Route {
     }
 
     /** Returns a command as it goes into the log. */
-    Command marked(Command command) {
+    public Command marked(Command command) {
         return replica.leadership().level() >= Levels.COUNTED_WORK ? command.allowing(gate.allowance()) : command;
     }
 
@@ -202,7 +202,7 @@ public final class LocalRoute implements Route {
         }
 
         @Override
-        void complete(Result outcome) {
+        public void complete(Result outcome) {
             gate.settled(growth);
             super.complete(outcome);
         }

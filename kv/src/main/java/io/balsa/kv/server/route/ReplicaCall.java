@@ -9,7 +9,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 
 /** Waits for the replica's answer, which its loop thread gives once. */
-abstract class ReplicaCall implements Attempt {
+public abstract class ReplicaCall implements Attempt {
     /** Who is to be told of an answer, and who else. */
     private record Waiter(Runnable wake, Waiter next) {
     }
@@ -53,7 +53,7 @@ abstract class ReplicaCall implements Attempt {
     }
 
     /** Returns the result for a caller whose time is up. */
-    Result overdue() {
+    protected Result overdue() {
         return new Result.Lost("no majority answered in time");
     }
 
@@ -79,7 +79,7 @@ abstract class ReplicaCall implements Attempt {
         complete(Result.Refused.because(reason));
     }
 
-    void complete(Result outcome) {
+    public void complete(Result outcome) {
         result = outcome;
         for (Waiter waiter = waiters.getAndSet(null); waiter != null; waiter = waiter.next) {
             waiter.wake.run();

@@ -141,7 +141,7 @@ public final class ReplyRoom {
     }
 
     /** Takes the memory for a reply that the leader has begun to send, and tells whether it is there. */
-    boolean receive(long bytes) {
+    public boolean receive(long bytes) {
         if (held == 0) {
             return await(bytes);
         }
@@ -154,7 +154,7 @@ public final class ReplyRoom {
      *
      * @param dryRun builds one more of them aside, as a read does; or null
      */
-    boolean expect(long bytes, Function<LongPredicate, KvReply> dryRun) {
+    public boolean expect(long bytes, Function<LongPredicate, KvReply> dryRun) {
         expects = true;
         if (dryRun != null && take(memory -> new Result.Answered(dryRun.apply(memory))) instanceof Result.Refused) {
             return false;
@@ -174,7 +174,7 @@ public final class ReplyRoom {
     }
 
     /** Counts the reply of a slot from the moment that it comes, since that may be longer than expected. */
-    void watch(Slot slot, ReplicaCall call) {
+    public void watch(Slot slot, ReplicaCall call) {
         slot.isWatched = true;
         final Runnable count = () -> {
             final long more = arrive(slot, Math.min(call.replyBytes(), mostBytes));
@@ -200,13 +200,13 @@ public final class ReplyRoom {
     }
 
     /** Ends the {@link #watch} of a slot whose turn has come. */
-    synchronized void unwatch(Slot slot) {
+    public synchronized void unwatch(Slot slot) {
         arrived -= slot.arrivedBytes;
         slot.arrivedBytes = -1;
     }
 
     /** Gives back what is left of the memory for logged commands, once all are answered. */
-    void endExpecting() {
+    public void endExpecting() {
         if (expects) {
             expects = false;
             account.releaseReply(takeFromBehind(Long.MAX_VALUE));

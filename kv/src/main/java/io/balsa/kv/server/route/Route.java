@@ -10,7 +10,7 @@ import io.balsa.raft.Outcome;
  * The way to the node that is believed to lead, for one round of calls: submitted in order, then awaited in the same
  * order. Not for several threads.
  */
-interface Route extends AutoCloseable {
+public interface Route extends AutoCloseable {
     /** Sets for whom the calls are executed, while none is under way. */
     void actFor(Caller caller);
 
@@ -56,7 +56,7 @@ interface Route extends AutoCloseable {
 
     /** Stands for a call that was refused before it left. */
     record Unsent(Result why) implements Attempt {
-        static final Attempt OVERLOADED = new Unsent(Result.Refused.because(Outcome.Reason.OVERLOADED));
+        public static final Attempt OVERLOADED = new Unsent(Result.Refused.because(Outcome.Reason.OVERLOADED));
 
         @Override
         public boolean isRefused() {
@@ -73,11 +73,16 @@ interface Route extends AutoCloseable {
     sealed interface Result {
         /** It was executed, now or before, or the state machine itself says why not. */
         record Answered(KvReply reply) implements Result {
+            /** Tells whether the command was not executed because its session is gone or expects another number. */
+            public boolean isSessionError() {
+                return reply instanceof KvReply.Failure failure
+                    && (failure.code() == KvReply.Code.SEQUENCE || failure.code() == KvReply.Code.SESSIONEXPIRED);
+            }
         }
 
         /** This attempt did nothing and never will. */
         record Refused(KvReply.Failure failure, boolean mayRetry) implements Result {
-            static Refused because(Outcome.Reason reason) {
+            public static Refused because(Outcome.Reason reason) {
                 return switch (reason) {
                     case NOT_LEADER -> of(KvReply.Code.NOTLEADER, "this node does not lead; not executed", true);
                     case OVERLOADED -> of(KvReply.Code.OVERLOADED, "too much is under way; not executed", true);
@@ -88,7 +93,7 @@ interface Route extends AutoCloseable {
                 };
             }
 
-            static Refused of(KvReply.Code code, String message, boolean mayRetry) {
+            public static Refused of(KvReply.Code code, String message, boolean mayRetry) {
                 return new Refused(new KvReply.Failure(code, message), mayRetry);
             }
         }

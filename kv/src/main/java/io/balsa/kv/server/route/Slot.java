@@ -13,25 +13,25 @@ public final class Slot {
     /** What must be asked; null when {@link #reply} was known from the start. */
     public final Call call;
     /** Whether the numbers below are this node's to choose. */
-    final boolean numberedHere;
-    long client;
+    public final boolean numberedHere;
+    public long client;
     /** 0 until one is assigned. */
-    long sequence;
-    long acknowledged;
+    public long sequence;
+    public long acknowledged;
     /** Some attempt may have been, or may yet be, executed. */
     public boolean unknown;
     /** How many runs of its script were outdated at their entries. */
-    int outdated;
+    public int outdated;
     /** Under way in this round. */
-    Route.Attempt attempt;
+    public Route.Attempt attempt;
     /** The answer, once known. */
-    KvReply reply;
+    public KvReply reply;
     /** Makes the client's reply of the answer, in the order of the connection; null where they are the same. */
     public UnaryOperator<KvReply> shown;
     /** About how long its reply from the log will be; 0 where it shows no value. */
-    long expectedBytes;
+    public long expectedBytes;
     /** Whether the {@link ReplyRoom} counts its reply when that comes, and with how many bytes it has. */
-    boolean isWatched;
+    public boolean isWatched;
     long arrivedBytes;
     private boolean isShownSlowly;
     private boolean isShared;
@@ -107,12 +107,12 @@ public final class Slot {
     }
 
     /** Trying these twice does no harm: nothing is read from a log entry, and a session too many expires. */
-    boolean isHarmless() {
+    public boolean isHarmless() {
         return call instanceof Call.Look || call instanceof Call.OpenSession;
     }
 
     /** Whether the log keeps this behind the write submitted before it, whatever becomes of either. */
-    boolean mayFollow(Slot write) {
+    public boolean mayFollow(Slot write) {
         if (write != null && isOfScriptCache() && !write.isOfScriptCache()) {
             return false; // it takes effect before the log, where a script before it may yet have to run again
         }
@@ -125,15 +125,15 @@ public final class Slot {
             && command.name().equals("SCRIPT");
     }
 
-    boolean needsNumber() {
+    public boolean needsNumber() {
         return reply == null && numberedHere && sequence == 0;
     }
 
-    boolean isNumberedHere() {
+    public boolean isNumberedHere() {
         return reply == null && numberedHere && sequence != 0;
     }
 
-    void forgetNumber() {
+    public void forgetNumber() {
         client = 0;
         sequence = 0;
         unknown = false;

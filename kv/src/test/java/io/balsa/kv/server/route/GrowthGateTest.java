@@ -18,6 +18,7 @@ import io.balsa.kv.resp.Connector;
 import io.balsa.kv.server.FakeCluster;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.RespSocket;
+import io.balsa.kv.server.forward.FollowerHeaps;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;

@@ -13,6 +13,7 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.script.Scripts;
+import io.balsa.kv.server.script.ScriptRunner;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.KvView;

@@ -12,6 +12,7 @@ import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
+import io.balsa.kv.server.script.ScriptRoute;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;

@@ -1,0 +1,39 @@
+package io.balsa.kv.server.forward;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.balsa.admin.Hindrance;
+import io.balsa.kv.resp.TlsContext;
+
+/** Tells what this node knows to be in the way of clients: to itself, on to the leader, and to its followers. */
+public record ClientPaths(Optional<TlsContext> tls, LeaderPath leader, FollowerHeaps followers) {
+    /** Says why this node should be sent no clients. Anybody may read it, so it names no address and no file. */
+    public Optional<String> unreadiness(Instant now) {
+        return certificateFault(now).map(fault -> "the certificate has expired or is not valid yet")
+            .or(() -> leader.fault().filter(LeaderPath.Fault::lasts)
+                .map(fault -> "cannot reach the leader's port for clients"))
+            .or(this::untriedWay);
+    }
+
+    /** Returns all that is known, for the status of node {@code self}. */
+    public List<Hindrance> hindrances(int self, Instant now) {
+        final List<Hindrance> all = new ArrayList<>();
+        certificateFault(now).ifPresent(fault -> all.add(new Hindrance(self, "has no valid certificate: " + fault)));
+        leader.fault().map(fault -> "cannot pass requests on: " + fault.why()).or(this::untriedWay)
+            .ifPresent(why -> all.add(new Hindrance(self, why)));
+        followers.outOfReach().forEach((id, why) -> all.add(new Hindrance(id, "takes no clients: " + why)));
+        return all;
+    }
+
+    private Optional<String> untriedWay() {
+        return leader.isUnproven() ? Optional.of("has not reached the leader's port for clients yet")
+            : Optional.empty();
+    }
+
+    private Optional<String> certificateFault(Instant now) {
+        return tls.flatMap(TlsContext::dates).flatMap(dates -> dates.fault(now));
+    }
+}

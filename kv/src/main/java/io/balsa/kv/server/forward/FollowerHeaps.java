@@ -1,0 +1,89 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.balsa.admin.NodeStatus;
+import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.route.GrowthGate;
+import io.balsa.raft.RaftStatus;
+
+/**
+ * Asks the followers of a leader how much heap they have for the state, so that it takes no more than all of them can
+ * hold. One of a version that does not say counts for nothing. For one thread, but for {@link #outOfReach}.
+ */
+public final class FollowerHeaps {
+    private static final long TIMEOUT_NS = Duration.ofSeconds(1).toNanos();
+    private static final long LOGIN_NS = Duration.ofSeconds(5).toNanos();
+
+    private final Replica replica;
+    private final GrowthGate gate;
+    private final Connector connector;
+    /** What each member said last: one that is away will come back. */
+    private final Map<Integer, Long> limits = new HashMap<>();
+    private final Map<Integer, String> failures = new ConcurrentHashMap<>();
+    private final UnreachablePeers unreachable = new UnreachablePeers(
+        "this leader may take more data than that node has heap for", Duration.ofSeconds(10));
+
+    public FollowerHeaps(Replica replica, GrowthGate gate, Connector connector) {
+        this.replica = replica;
+        this.gate = gate;
+        this.connector = connector;
+    }
+
+    /**
+     * Asks all once, if this node leads.
+     *
+     * @return whether it leads and all that it hears have answered
+     */
+    public boolean ask() {
+        if (!replica.leadership().leads()) {
+            limits.clear();
+            failures.clear();
+            gate.followersLimit(Long.MAX_VALUE);
+            return false;
+        }
+        final RaftStatus status = replica.status();
+        limits.keySet().retainAll(status.peers().stream().map(RaftStatus.Peer::nodeId).toList()); // others have left
+        failures.keySet().retainAll(
+            status.peers().stream().filter(RaftStatus.Peer::connected).map(RaftStatus.Peer::nodeId).toList());
+        boolean known = true;
+        for (final RaftStatus.Peer peer : status.peers()) {
+            if (peer.connected() && !peer.advertised().isEmpty()) {
+                final Optional<Long> limit =
+                    limitOf(peer.nodeId(), status.clusterId(), HostPort.parse(peer.advertised()));
+                limit.ifPresent(bytes -> limits.put(peer.nodeId(), bytes));
+                known &= limit.isPresent();
+            }
+        }
+        gate.followersLimit(limits.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE));
+        return known;
+    }
+
+    /** Returns, by id, why followers that this leader hears could not be asked at their port for clients. */
+    public Map<Integer, String> outOfReach() {
+        return Map.copyOf(failures);
+    }
+
+    private Optional<Long> limitOf(int peer, long clusterId, HostPort address) {
+        final long nowNs = System.nanoTime();
+        try (RespConnection connection = connector.open(address, nowNs + TIMEOUT_NS, nowNs + LOGIN_NS)) {
+            final Optional<NodeStatus> status = PeerStatus.ask(connection, peer, clusterId, TIMEOUT_NS);
+            unreachable.reached(peer, address);
+            failures.remove(peer);
+            // An older version names no limit.
+            return status.map(told -> Objects.requireNonNullElse(told.stateLimit(), Long.MAX_VALUE));
+        } catch (IOException e) {
+            failures.put(peer, unreachable.failed(peer, address, e, false, System.nanoTime()));
+            return Optional.empty(); // it is asked again
+        }
+    }
+}

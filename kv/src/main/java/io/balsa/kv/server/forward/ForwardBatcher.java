@@ -1,0 +1,159 @@
+package io.balsa.kv.server.forward;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.server.pipeline.Pipeline;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.server.route.Route.Attempt;
+import io.balsa.kv.store.Caller;
+
+/**
+ * Takes the short rounds of many clients to the leader together. A courier sends all that wait over one connection, in
+ * one write, and hands out the answers; what comes meanwhile goes with another courier or with the next trip.
+ *
+ * <p>Each call keeps its client's session and number, and a trip serves one user. Reads travel apart from writes, so
+ * they wait for no commit. A courier repeats nothing: the client's {@link Pipeline} does, on a connection of its own.
+ * For any thread.
+ */
+final class ForwardBatcher {
+    /** Of one kind. More would shorten the wait for a trip, and make the trips smaller and dearer. */
+    private static final int USUAL_SENDERS = 2;
+    /** So many where trips are slow, as to a distant leader; the further ones leave some time apart. */
+    private static final int MOST_SENDERS = 8;
+    private static final long APART_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int PLATFORM_THREADS = 16;
+    private static final long IDLE_THREAD_SECONDS = 2;
+    private static final int BATCH_CALLS = 256;
+    /** After so many bytes of dropped replies, the looks that are left are quicker on connections of their own. */
+    private static final int MOST_DROPPED_BYTES = 256 << 10;
+
+    /** Says which rounds may travel together. */
+    private record Kind(Caller caller, boolean onlyReads) {
+    }
+
+    /** Holds the rounds of one kind that wait, and counts its couriers. */
+    private static final class RoundQueue {
+        private final ArrayDeque<List<ForwardedCall>> rounds = new ArrayDeque<>();
+        private int senders;
+        private long sentNs;
+
+        boolean needsSender(long nowNs) {
+            return !rounds.isEmpty()
+                && (senders < USUAL_SENDERS || (senders < MOST_SENDERS && nowNs - sentNs > APART_NS));
+        }
+    }
+
+    private final LongFunction<Optional<Route>> leader;
+    /** A platform thread reads its socket without a poller between, for about half the processor time. */
+    private final Executor threads = new ThreadPoolExecutor(0, PLATFORM_THREADS, IDLE_THREAD_SECONDS, TimeUnit.SECONDS,
+        new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("resp-forward-", 0).factory(),
+        (sender, full) -> Thread.ofVirtual().name("resp-forward").start(sender));
+    private final Map<Kind, RoundQueue> queues = new HashMap<>();
+    private volatile boolean hasNewRounds;
+    /** The latest of the clients' deadlines; each of them minds its own. */
+    private volatile long deadlineNs;
+
+    /** Makes the couriers of a node; {@code leader} opens the way to another node that leads, by a deadline. */
+    ForwardBatcher(LongFunction<Optional<Route>> leader) {
+        this.leader = leader;
+    }
+
+    /** Takes a round, whose looks follow its writes. It leaves at the next {@link #dispatch}. */
+    synchronized void add(Caller caller, List<ForwardedCall> round, long roundDeadlineNs) {
+        final Kind kind = new Kind(caller, round.getFirst().call instanceof Call.Look);
+        queues.computeIfAbsent(kind, absent -> new RoundQueue()).rounds.add(round);
+        deadlineNs = roundDeadlineNs;
+        hasNewRounds = true;
+    }
+
+    /** Sends what waits, as far as couriers are free. Does not wait. */
+    void dispatch() {
+        if (hasNewRounds) {
+            startSenders();
+        }
+    }
+
+    private synchronized void startSenders() {
+        hasNewRounds = false;
+        queues.forEach((kind, queue) -> {
+            while (queue.needsSender(System.nanoTime())) {
+                final List<ForwardedCall> batch = takeBatch(queue);
+                threads.execute(() -> serve(kind, queue, batch));
+                queue.senders++;
+            }
+        });
+    }
+
+    /** Puts all looks last: the leader would send a look that precedes a write through its log. */
+    private static List<ForwardedCall> takeBatch(RoundQueue queue) {
+        final List<ForwardedCall> batch = new ArrayList<>();
+        final List<ForwardedCall> looks = new ArrayList<>();
+        while (!queue.rounds.isEmpty() && batch.size() + looks.size() < BATCH_CALLS) {
+            for (final ForwardedCall forwarded : queue.rounds.removeFirst()) {
+                (forwarded.call instanceof Call.Look ? looks : batch).add(forwarded);
+            }
+        }
+        batch.addAll(looks);
+        queue.sentNs = batch.isEmpty() ? queue.sentNs : System.nanoTime();
+        return batch;
+    }
+
+    private void serve(Kind kind, RoundQueue queue, List<ForwardedCall> first) {
+        try {
+            for (List<ForwardedCall> batch = first; !batch.isEmpty(); batch = next(queue)) {
+                forward(kind.caller, batch);
+            }
+        } finally {
+            retire(kind, queue);
+        }
+    }
+
+    private synchronized List<ForwardedCall> next(RoundQueue queue) {
+        return takeBatch(queue);
+    }
+
+    private synchronized void retire(Kind kind, RoundQueue queue) {
+        queue.senders--;
+        if (!queue.rounds.isEmpty()) {
+            startSenders();
+        } else if (queue.senders == 0) {
+            queues.remove(kind);
+        }
+    }
+
+    private void forward(Caller caller, List<ForwardedCall> batch) {
+        final long byNs = deadlineNs;
+        int answered = 0;
+        try (Route way = leader.apply(byNs).orElse(null)) {
+            if (way == null) {
+                return;
+            }
+            way.actFor(caller);
+            final List<Attempt> attempts = new ArrayList<>(batch.size());
+            for (final ForwardedCall forwarded : batch) {
+                attempts.add(forwarded.submitTo(way));
+            }
+            way.flush();
+            for (long dropped = 0; answered < batch.size(); answered++) {
+                final ForwardedCall forwarded = batch.get(answered);
+                if (dropped > MOST_DROPPED_BYTES && forwarded.call instanceof Call.Look) {
+                    return;
+                }
+                dropped += forwarded.deliver(attempts.get(answered).await(byNs));
+            }
+        } finally {
+            batch.subList(answered, batch.size()).forEach(ForwardedCall::abandon);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.server.Replica;
+import io.balsa.kv.server.route.ReplyRoom;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.server.route.Slot;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.KvStateMachine;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.spi.Levels;
+
+/** Opens routes to a leader in another process, for one connection or shared by many. For any thread. */
+public final class Forwarder {
+    /** A machine that is gone refuses no connection: somebody else may lead while it is waited for. */
+    private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Says how the last round of a batch ended. */
+    public enum LastRound {
+        /** There was none, or it went well. */
+        FINE,
+        /** A new leader may be slow to answer. */
+        REFUSED,
+        /** An answer did not come, so the leader may be too slow for a receipt. */
+        LOST
+    }
+
+    private final Replica replica;
+    private final KvStateMachine machine;
+    private final Upstreams upstreams;
+    private final ForwardBatcher batcher;
+
+    public Forwarder(Replica replica, KvStateMachine machine, Upstreams upstreams) {
+        this.replica = replica;
+        this.machine = machine;
+        this.upstreams = upstreams;
+        this.batcher =
+            new ForwardBatcher(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
+    }
+
+    /** Returns where clients reach the leader, if that is another node. */
+    public static Optional<HostPort> leaderAddress(Leadership known) {
+        return known.leads() || known.address().isEmpty() ? Optional.empty()
+            : Optional.of(HostPort.parse(known.address()));
+    }
+
+    /** Returns a route on a connection of its own, if the leader is known; {@code room} may be null. */
+    public Optional<Route> route(Leadership known, ReplyRoom room, LastRound last, long deadlineNs) {
+        return remote(known, room, last, false, deadlineNs);
+    }
+
+    /** Returns the route by which a batch goes to the leader with those of others, or null. Does not wait. */
+    public Route shared(List<Slot> slots, Caller caller, long deadlineNs) {
+        final Leadership known = replica.leadership();
+        if (known.level() < Levels.SHARED_FORWARDING || !known.hasLeader()
+            || !SharedRoute.takes(slots, machine.view())) {
+            return null;
+        }
+        final Route way = new SharedRoute(batcher, upstreams.replies(), deadlineNs);
+        way.actFor(caller);
+        return way;
+    }
+
+    /** Sends what waits on shared routes. A socket loop calls this after each turn. Does not wait. */
+    public void dispatch() {
+        batcher.dispatch();
+    }
+
+    private Optional<Route> remote(Leadership known, ReplyRoom room, LastRound last, boolean isShared,
+                                   long deadlineNs) {
+        final Optional<HostPort> address = leaderAddress(known);
+        if (address.isEmpty()) {
+            return Optional.empty();
+        }
+        final int leader = known.leaderId();
+        final BooleanSupplier stillLeads = () -> replica.leadership().leaderId() == leader;
+        try {
+            final long answerByNs = Math.min(deadlineNs, System.nanoTime() + CONNECT_NS);
+            final boolean anew = last != LastRound.FINE;
+            final Upstream upstream = anew
+                ? upstreams.borrowWhileLeading(leader, address.get(), stillLeads, last != LastRound.LOST, deadlineNs)
+                : upstreams.borrow(leader, address.get(), answerByNs, deadlineNs);
+            final RemoteRoute remote = new RemoteRoute(upstreams, upstream, leader, address.get(), room, stillLeads);
+            if (anew) {
+                remote.expectDelay();
+            }
+            if (isShared) {
+                remote.share();
+            }
+            return Optional.of(remote);
+        } catch (IOException e) {
+            return Optional.of(new ClosedRoute("the leader " + e.getMessage()));
+        }
+    }
+}

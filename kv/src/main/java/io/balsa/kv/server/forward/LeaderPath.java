@@ -1,0 +1,100 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.server.Replica;
+import io.balsa.raft.Leadership;
+
+/** Tries the way on which a follower passes requests on, so that a fault shows before a client meets it. */
+public final class LeaderPath {
+    private static final long SOUND_FOR_NS = Duration.ofSeconds(5).toNanos();
+    private static final long TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
+    private static final Duration LEAST_GRACE = Duration.ofSeconds(5);
+
+    /**
+     * Says why the leader is out of reach.
+     *
+     * @param lasts whether it has been so for longer than an election takes to replace a leader that has stopped
+     */
+    public record Fault(String why, boolean lasts) {
+    }
+
+    private record Probe(HostPort address, long atNs, Optional<Fault> fault) {
+    }
+
+    private final Replica replica;
+    private final Connector connector;
+    private volatile UnreachablePeers unreachable = outagesAfter(LEAST_GRACE);
+    /** Whether this node has neither reached a leader nor led since {@link #begin}. */
+    private volatile boolean isUnproven;
+    private volatile Optional<Probe> last = Optional.empty();
+
+    public LeaderPath(Replica replica, Connector connector) {
+        this.replica = replica;
+        this.connector = connector;
+    }
+
+    /** Takes the way for closed until a look finds it open, and gives later outages the time of an election. */
+    public void begin(Duration electionTimeout) {
+        // Duration.multipliedBy initialises BigDecimal, for which JDK 25 squares large numbers: a node starts later.
+        unreachable = outagesAfter(Collections.max(List.of(LEAST_GRACE, electionTimeout.plus(electionTimeout))));
+        isUnproven = true;
+    }
+
+    private static UnreachablePeers outagesAfter(Duration grace) {
+        return new UnreachablePeers("this node is not ready, since that is its leader", grace);
+    }
+
+    /** Tells whether this node follows a leader, and has not had a way to any since its start. For any thread. */
+    public boolean isUnproven() {
+        final Leadership known = replica.leadership();
+        return isUnproven && known.hasLeader() && !known.leads();
+    }
+
+    /** Tells whether the first probe is still to come, which readiness waits for. */
+    public boolean awaitsFirstProbe() {
+        return isUnproven && last.isEmpty();
+    }
+
+    /** Connects to the leader, unless that has succeeded lately. For one thread. */
+    public void poll(long nowNs) {
+        final Leadership known = replica.leadership();
+        if (known.leads()) {
+            isUnproven = false;
+        }
+        final Optional<HostPort> address = Forwarder.leaderAddress(known);
+        if (address.isPresent() && last.filter(probe -> probe.address.equals(address.get()) && probe.fault.isEmpty()
+            && nowNs - probe.atNs < SOUND_FOR_NS).isEmpty()) {
+            last = Optional.of(new Probe(address.get(), nowNs, attempt(known.leaderId(), address.get(), nowNs)));
+        }
+    }
+
+    /** Returns what the last look found on the way to the present leader. For any thread; does not wait. */
+    public Optional<Fault> fault() {
+        final Optional<HostPort> address = Forwarder.leaderAddress(replica.leadership());
+        return last.filter(probe -> address.equals(Optional.of(probe.address))).flatMap(Probe::fault);
+    }
+
+    private Optional<Fault> attempt(int leader, HostPort address, long nowNs) {
+        final long answerByNs = System.nanoTime() + TIMEOUT_NS;
+        try (RespConnection connection = connector.open(address, answerByNs, answerByNs + TIMEOUT_NS)) {
+            PeerStatus.ask(connection, leader, replica.status().clusterId(), TIMEOUT_NS);
+        } catch (IOException e) {
+            // Kept connections to a full leader still serve, and unready followers would send it yet more clients.
+            if (!String.valueOf(e.getMessage()).contains("max number of clients")) {
+                final String why = unreachable.failed(leader, address, e, false, nowNs);
+                return Optional.of(new Fault(why, unreachable.lasts(address)));
+            }
+        }
+        unreachable.reached(leader, address);
+        isUnproven = false;
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,47 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+import com.google.gson.JsonParseException;
+import io.balsa.admin.NodeStatus;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.RespConnection;
+
+/** Asks a member for its status at its port for clients, and makes sure that no other node answers there. */
+final class PeerStatus {
+    private static final List<byte[]> STATUS = List.of("BALSA.STATUS".getBytes(StandardCharsets.US_ASCII));
+
+    private PeerStatus() {
+    }
+
+    /**
+     * Returns the status; empty for an answer that is none, or is of a version that this one cannot read.
+     *
+     * @throws IOException also if the answer is of another node or another cluster
+     */
+    static Optional<NodeStatus> ask(RespConnection connection, int id, long clusterId, long timeoutNs)
+        throws IOException {
+        connection.send(STATUS);
+        connection.flush();
+        final Optional<NodeStatus> status = parse(connection.receive(System.nanoTime() + timeoutNs));
+        if (status.map(NodeStatus::clusterId).filter(told -> !told.equals(Long.toHexString(clusterId))).isPresent()) {
+            throw new IOException("a node of another cluster answers there: check --advertise of node " + id);
+        }
+        if (status.isPresent() && status.get().id() != id) {
+            throw new IOException("node " + status.get().id() + " answers there: check --advertise of node " + id);
+        }
+        return status;
+    }
+
+    private static Optional<NodeStatus> parse(KvReply reply) {
+        try {
+            return reply instanceof KvReply.Bulk(byte[] json) && json != null
+                ? Optional.of(NodeStatus.parse(new String(json, StandardCharsets.UTF_8))) : Optional.empty();
+        } catch (JsonParseException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.kv.data.Decimal;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.ReadBudget;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.resp.StoreWords;
+import io.balsa.kv.server.route.ReplyRoom;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Effects;
+import io.balsa.kv.store.Needs;
+import io.balsa.kv.store.PackedReply;
+
+/** To the leader in another process, over its client port. The session numbers travel along, so a retry is exact. */
+final class RemoteRoute implements Route {
+    private static final byte[] DO = "BALSA.DO".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] OPEN = "BALSA.OPEN".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SHARED = "BALSA.SHARED".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] CLOSE = "BALSA.CLOSE".getBytes(StandardCharsets.US_ASCII);
+
+    private static final Attempt WITHOUT_KEY = new Unsent(new Result.Refused(new KvReply.Failure(
+        KvReply.Code.UNAVAILABLE, "this node and the leader need a cluster key to pass on a user's requests; not "
+            + "executed"),
+        false));
+
+    private final Upstreams upstreams;
+    private final int leader;
+    private final HostPort address;
+    private final Upstream upstream;
+    private final RespConnection connection;
+    private final BooleanSupplier stillLeads;
+    private Caller caller = Caller.ANONYMOUS;
+    private long sent;
+    private long received;
+    private boolean broken;
+    /** Whether this round may take long, or cost work or replies if it is repeated without need. */
+    private boolean needsReceipt;
+    /** The session of the last command of this round that the log gets; 0 before the first. */
+    private long lastClient;
+    /** Why the connection broke, in brackets; or empty. */
+    private String trouble = "";
+    /** Whether nothing had come by {@link #silentUntilNs}, so that waiting up to the same moment again is idle. */
+    private boolean silent;
+    private long silentUntilNs;
+    /** Null on the connection of a courier, whose replies count with their rounds. */
+    private final ReplyRoom room;
+    /** Whether the reply that comes next is unpacked into a second copy. */
+    private boolean unpacks;
+    /** The time that replies have waited for memory, which is not the leader's fault. */
+    private long waitedNs;
+    private boolean lacksRoom;
+
+    /**
+     * Begins a round on a borrowed connection.
+     *
+     * @param room       the memory for the answers, or null
+     * @param stillLeads whether the node over there is still believed to lead
+     */
+    RemoteRoute(Upstreams upstreams, Upstream upstream, int leader, HostPort address, ReplyRoom room,
+                BooleanSupplier stillLeads) {
+        this.upstreams = upstreams;
+        this.leader = leader;
+        this.address = address;
+        this.stillLeads = stillLeads;
+        this.room = room;
+        this.upstream = upstream;
+        this.connection = upstream.connection;
+        connection.takeMemoryFrom(this::makeRoom);
+    }
+
+    /** Notes that a late answer in this round is no sign of a dead connection. */
+    void expectDelay() {
+        needsReceipt = true;
+    }
+
+    /** Tells the leader that the sessions of this round are those of several clients. */
+    void share() {
+        if (upstream.share()) {
+            connection.send(List.of(SHARED));
+            sent++;
+        }
+    }
+
+    @Override
+    public void actFor(Caller next) {
+        // before there are users, the leader may still lack the key that a client has shown here
+        caller = next.holdsKey() && !connection.canActFor(next) ? Caller.ANONYMOUS : next;
+    }
+
+    @Override
+    public Attempt submit(long client, long sequence, long acknowledged, Command command) {
+        // A session is sure to keep only its newest reply for a repeat.
+        needsReceipt |= client == lastClient || command.runsAtLeader() || command.needs(Needs.EFFORT);
+        lastClient = client;
+        final List<byte[]> words = new ArrayList<>(command.arguments().size() + 6);
+        words.add(DO);
+        words.add(Decimal.format(client));
+        words.add(Decimal.format(sequence));
+        words.add(Decimal.format(acknowledged));
+        words.addAll(command.words());
+        return send(words, command.hasNeeds());
+    }
+
+    @Override
+    public Attempt submit(Call call) {
+        needsReceipt |= call instanceof Call.Range
+            || (call instanceof Call.Point(Command command) && command.needs(Needs.EFFORT));
+        return switch (call) {
+            case Call.OpenSession open -> send(List.of(OPEN));
+            case Call.CloseSession close -> send(List.of(CLOSE, Decimal.format(close.client())));
+            case Call.ChangeUsers change -> send(change.words());
+            case Call.Point point -> send(point.words(), point.hasNeeds());
+            case Call.Look look -> send(look.words());
+            case Call.Update update -> throw new IllegalArgumentException("an update needs a session");
+        };
+    }
+
+    @Override
+    public void flush() {
+        try {
+            if (sent > 0) {
+                upstream.begin(needsReceipt, System.nanoTime());
+            }
+        } catch (IOException e) {
+            breakOff(e); // some of it may have been sent
+        }
+    }
+
+    private boolean makeRoom(long bytes) {
+        if (room == null || bytes <= ReadBudget.SMALL_BYTES) {
+            return true;
+        }
+        final long sinceNs = System.nanoTime();
+        lacksRoom = !room.receive(unpacks ? 2 * bytes : bytes);
+        waitedNs += System.nanoTime() - sinceNs;
+        return !lacksRoom;
+    }
+
+    @Override
+    public void close() {
+        connection.takeMemoryFrom(bytes -> true);
+        if ((broken && !lacksRoom) || (sent > 0 && !upstream.isHeard())) {
+            upstreams.forget(address);
+        }
+        if (broken || received < sent) {
+            connection.close();
+        } else {
+            upstreams.giveBack(address, upstream);
+        }
+    }
+
+    private Attempt send(List<byte[]> words) {
+        return send(words, false);
+    }
+
+    private Attempt send(List<byte[]> words, boolean isPacked) {
+        if (!connection.canActFor(caller)) {
+            return WITHOUT_KEY;
+        }
+        if (connection.actFor(caller)) {
+            sent++;
+        }
+        connection.send(isPacked ? StoreWords.packed(words) : words);
+        sent++;
+        return new RemoteAttempt(sent, isPacked);
+    }
+
+    /** Waits. @return the next reply, or null when it did not come in time or never will */
+    private KvReply receive(long deadlineNs) {
+        while (!broken && !(silent && silentUntilNs == deadlineNs)) {
+            try {
+                final long pollByNs = System.nanoTime() + Upstreams.POLL_NS;
+                final KvReply reply = connection.receive(Math.min(pollByNs, deadlineNs + waitedNs));
+                received++;
+                return reply;
+            } catch (SocketTimeoutException e) {
+                if (System.nanoTime() >= deadlineNs + waitedNs) {
+                    silent = true;
+                    silentUntilNs = deadlineNs;
+                    return null;
+                }
+                broken = !stillLeads.getAsBoolean();
+                checkSilence();
+            } catch (IOException e) {
+                breakOff(e);
+            }
+        }
+        return null;
+    }
+
+    private void checkSilence() {
+        try {
+            upstream.checkSilence(System.nanoTime());
+        } catch (IOException e) {
+            breakOff(e);
+        }
+    }
+
+    private void breakOff(IOException failure) {
+        broken = true;
+        trouble = " (" + failure.getMessage() + ")";
+        if (!lacksRoom && upstream.provesDeath(System.nanoTime())) {
+            upstreams.fellSilent(leader, address, failure);
+        }
+    }
+
+    private static Result understood(KvReply reply) {
+        if (!(reply instanceof KvReply.Failure failure)) {
+            return new Result.Answered(reply);
+        }
+        return switch (failure.code()) {
+            case ERR, STALE, SEQUENCE, SESSIONEXPIRED, NOPROTO, EXECABORT, WRONGTYPE, VERBATIM ->
+                new Result.Answered(reply);
+            case NOTLEADER, OVERLOADED, UNAVAILABLE -> new Result.Refused(failure, !failure.equals(Effects.OUTDATED));
+            case TOOLARGE, DISKFULL, OOM, NOAUTH, NOPERM, WRONGPASS -> new Result.Refused(failure, false);
+            case UNKNOWN -> new Result.Lost(failure.message());
+        };
+    }
+
+    private final class RemoteAttempt implements Attempt {
+        private final long position;
+        private final boolean isPacked;
+
+        RemoteAttempt(long position, boolean isPacked) {
+            this.isPacked = isPacked;
+            this.position = position;
+        }
+
+        @Override
+        public boolean isRefused() {
+            return false;
+        }
+
+        @Override
+        public Result await(long deadlineNs) {
+            if (received >= position) {
+                return new Result.Lost("a later answer was awaited first");
+            }
+            unpacks = isPacked;
+            KvReply reply = null;
+            do { // the replies to attempts that nobody waited for come first
+                reply = receive(deadlineNs);
+            } while (reply != null && received < position);
+            return reply == null ? new Result.Lost("the leader at " + address + " did not answer" + trouble)
+                : understood(isPacked ? PackedReply.unpack(reply) : reply);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.kv.resp.RespConnection;
+
+/**
+ * Tells a kept connection that a firewall has forgotten from one whose answer is merely slow. For one thread at a time.
+ *
+ * <p>A round begins with a receipt, which takes one round trip whatever follows it. A connection that brings no byte in
+ * time is dead. After the first byte the kernel's probes decide, so a long upload or a slow commit is never repeated.
+ * Short rounds in quick succession save the receipt: their answers come as fast, and repeating them is cheap.
+ */
+public final class Upstream {
+    /** Lets TCP repeat a lost segment twice on a path of 80 ms. */
+    private static final int SILENCE_SECONDS = 1;
+    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(SILENCE_SECONDS);
+    private static final long SUCCESSION_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final ThreadFactory SENDERS = Thread.ofVirtual().factory();
+
+    public final RespConnection connection;
+    private long begunNs;
+    private long bytesBefore;
+    private boolean hasReceipt;
+    private boolean probing;
+    private boolean isShared;
+    private boolean handshakeIsReceipt;
+
+    Upstream(RespConnection connection, long nowNs) {
+        this.connection = connection;
+        begunNs = nowNs - SUCCESSION_NS;
+    }
+
+    /** Returns true the first time, when the other node has yet to learn that clients share this connection. */
+    boolean share() {
+        final boolean isFirst = !isShared;
+        isShared = true;
+        return isFirst;
+    }
+
+    /** Lets the greeting that has just come stand for the receipt of the next round. */
+    void takeHandshakeAsReceipt() {
+        handshakeIsReceipt = true;
+    }
+
+    /** Sends the commands of a round. */
+    void begin(boolean needsReceipt, long nowNs) throws IOException {
+        final boolean followsQuickly = nowNs - begunNs < SUCCESSION_NS;
+        begunNs = nowNs;
+        bytesBefore = handshakeIsReceipt ? 0 : connection.bytesReceived();
+        hasReceipt = !handshakeIsReceipt && (needsReceipt || !followsQuickly || connection.hasMuchToSend());
+        handshakeIsReceipt = false;
+        if (hasReceipt) {
+            connection.requestReceipt(nowNs + SILENCE_NS);
+        }
+        connection.flush(SENDERS);
+    }
+
+    /** Tells whether anything has arrived in this round. */
+    boolean isHeard() {
+        return connection.bytesReceived() > bytesBefore;
+    }
+
+    /** Tells whether a failure now shows a dead connection. Without a receipt, silence may be a slow commit. */
+    boolean provesDeath(long nowNs) {
+        return isOverdue(nowNs) && (hasReceipt || probing);
+    }
+
+    private boolean isOverdue(long nowNs) {
+        return nowNs - begunNs >= SILENCE_NS;
+    }
+
+    /** Notes that an answer is still missing, and throws when the connection is dead. */
+    void checkSilence(long nowNs) throws IOException {
+        if (isOverdue(nowNs) && !probing) {
+            if (!isHeard()) {
+                throw new IOException("silent for " + SILENCE_SECONDS + " s");
+            }
+            probing = true;
+            connection.startProbes(SILENCE_SECONDS);
+        }
+    }
+
+    /** Ends a round that has all its answers. */
+    void end() throws IOException {
+        handshakeIsReceipt = false;
+        if (probing) {
+            probing = false;
+            connection.stopProbes();
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.balsa.kv.server.forward;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.RespConnection;
+import io.balsa.kv.server.net.RareWarning;
+import io.balsa.raft.spi.Causes;
+
+/** Idle connections to other nodes, for any thread to borrow for one round. */
+public final class Upstreams implements AutoCloseable {
+    /** How often to look up from waiting whether somebody else leads by now: a stopped process breaks no connection. */
+    static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private static final int MAX_IDLE = 64;
+    /** An attempt to connect ends at its deadline by itself, and says more about the cause. */
+    private static final long OVERTIME_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Map<HostPort, ArrayDeque<Upstream>> idle = new HashMap<>();
+    private final ForwardedReplies replies;
+    private final Connector connector;
+    private final UnreachablePeers unreachable =
+        new UnreachablePeers("requests that this node passes on to it fail", Duration.ofSeconds(3));
+    private final RareWarning silences = new RareWarning();
+    private boolean closed;
+
+    /** Keeps {@code replyBytes} for long answers on their way through this node. */
+    public Upstreams(long replyBytes, Connector connector) {
+        this.connector = connector;
+        replies = new ForwardedReplies(replyBytes);
+    }
+
+    ForwardedReplies replies() {
+        return replies;
+    }
+
+    /** Returns an idle connection, or else a new one. The exception names peer, port and likely cause. */
+    public Upstream borrow(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
+        final Upstream kept = takeIdle(address);
+        return kept != null ? kept : open(peer, address, answerByNs, loginByNs);
+    }
+
+    /**
+     * As {@link #borrow}, and waits for a slow peer while it leads. A new connection with the same short timeout would
+     * only join the back of its queue.
+     *
+     * @param mayBeIdle false after a lost round: an idle connection would be given up again after a short silence
+     */
+    Upstream borrowWhileLeading(int peer, HostPort address, BooleanSupplier stillLeads, boolean mayBeIdle,
+                                long deadlineNs)
+        throws IOException {
+        final Upstream kept = mayBeIdle ? takeIdle(address) : null;
+        if (kept != null) {
+            return kept;
+        }
+        final CompletableFuture<Upstream> opened = new CompletableFuture<>();
+        Thread.ofVirtual().name("resp-connect").start(() -> {
+            try {
+                final Upstream upstream = open(peer, address, deadlineNs, deadlineNs);
+                if (!opened.complete(upstream)) {
+                    giveBack(address, upstream);
+                }
+            } catch (IOException | RuntimeException e) {
+                opened.completeExceptionally(e);
+            }
+        });
+        while (true) {
+            try {
+                final Upstream upstream = opened.get(POLL_NS, TimeUnit.NANOSECONDS);
+                upstream.takeHandshakeAsReceipt();
+                return upstream;
+            } catch (TimeoutException e) {
+                if (!stillLeads.getAsBoolean() || System.nanoTime() - deadlineNs > OVERTIME_NS) {
+                    opened.completeExceptionally(new IOException("node " + peer + " did not answer at TCP " + address));
+                }
+            } catch (InterruptedException e) {
+                opened.completeExceptionally(e);
+                Thread.currentThread().interrupt();
+                throw new IOException("was not reached, since this node is closing", e);
+            } catch (ExecutionException e) {
+                throw new IOException(Causes.of(e.getCause()), e.getCause());
+            }
+        }
+    }
+
+    private synchronized Upstream takeIdle(HostPort address) {
+        final ArrayDeque<Upstream> free = idle.get(address);
+        return free == null ? null : free.poll();
+    }
+
+    private Upstream open(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
+        try {
+            final RespConnection connection = connector.open(address, answerByNs, loginByNs);
+            unreachable.reached(peer, address);
+            return new Upstream(connection, System.nanoTime());
+        } catch (IOException e) {
+            throw new IOException(unreachable.failed(peer, address, e, answerByNs == loginByNs, System.nanoTime()), e);
+        }
+    }
+
+    /** Takes back a connection that has no reply outstanding. */
+    public void giveBack(HostPort address, Upstream upstream) {
+        try {
+            upstream.end();
+        } catch (IOException e) {
+            upstream.connection.close();
+            return;
+        }
+        synchronized (this) {
+            final ArrayDeque<Upstream> free = idle.computeIfAbsent(address, a -> new ArrayDeque<>());
+            if (!closed && free.size() < MAX_IDLE) {
+                free.push(upstream);
+                return;
+            }
+        }
+        upstream.connection.close();
+    }
+
+    /** Logs that a connection was found dead. */
+    void fellSilent(int peer, HostPort address, IOException failure) {
+        silences.log(System.nanoTime(), "a connection to node " + peer + " at TCP " + address + " is dead ("
+            + Causes.of(failure) + "); its requests are repeated on a new one. Unless that node has stopped or "
+            + "paused, check for a firewall or NAT that forgets connections");
+    }
+
+    /** Forgets the idle connections to a node that one of them was lost to: they are likely dead as well. */
+    public void forget(HostPort address) {
+        final ArrayDeque<Upstream> dead;
+        synchronized (this) {
+            dead = idle.remove(address);
+        }
+        if (dead != null) {
+            dead.forEach(kept -> kept.connection.close());
+        }
+    }
+
+    @Override
+    public void close() {
+        final Map<HostPort, ArrayDeque<Upstream>> left;
+        synchronized (this) {
+            closed = true;
+            left = Map.copyOf(idle);
+            idle.clear();
+        }
+        left.values().forEach(connections -> connections.forEach(kept -> kept.connection.close()));
+    }
+}

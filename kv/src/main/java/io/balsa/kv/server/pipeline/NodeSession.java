@@ -1,0 +1,46 @@
+package io.balsa.kv.server.pipeline;
+
+/** A session this node opened for connections that bring none of their own. One connection uses it at a time. */
+final class NodeSession {
+    final long client;
+    /** See {@link io.balsa.kv.store.Caller#owner}. */
+    final long owner;
+    private long lastAssigned;
+    private long acknowledged;
+
+    NodeSession(long client, long owner) {
+        this.client = client;
+        this.owner = owner;
+    }
+
+    long acknowledged() {
+        return acknowledged;
+    }
+
+    long assign() {
+        return ++lastAssigned;
+    }
+
+    /** The reply of this number, and of all before it, is here. */
+    void answered(long sequence) {
+        acknowledged = sequence;
+    }
+
+    /**
+     * Takes a number back that never was in the log, so that the next command can have it.
+     *
+     * @return false when a later one was given out as well: the session is of no use any more
+     */
+    boolean takeBack(long sequence) {
+        if (sequence != lastAssigned) {
+            return false;
+        }
+        lastAssigned--;
+        return true;
+    }
+
+    /** Takes back this number and all later ones, none of which is in the log or on its way there. */
+    void takeBackFrom(long sequence) {
+        lastAssigned = sequence - 1;
+    }
+}

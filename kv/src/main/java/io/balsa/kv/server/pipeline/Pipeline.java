@@ -1,0 +1,551 @@
+package io.balsa.kv.server.pipeline;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.KvReply.Code;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.server.forward.Forwarder.LastRound;
+import io.balsa.kv.server.route.ConnectionReads;
+import io.balsa.kv.server.route.ReplicaCall;
+import io.balsa.kv.server.route.ReplyRoom;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.server.route.Route.Attempt;
+import io.balsa.kv.server.route.Route.Result;
+import io.balsa.kv.server.route.SharedReads;
+import io.balsa.kv.server.route.Slot;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Effects;
+
+/**
+ * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile.
+ *
+ * <p>All requests at hand are submitted before the first answer is awaited. When one of them must be tried again, it
+ * and everything after it are submitted again, under the same session and the same numbers: whatever was executed
+ * already gives its stored reply (thesis §6.3). Therefore
+ * <ul>
+ * <li>no number is submitted after one before it was refused, until that one was submitted again;
+ * <li>a client's writes under two sessions are never under way at once, since no number keeps them in order;
+ * <li>a number gets another command only when no attempt of it, nor of a later one, can be in the log;
+ * <li>when time runs out, what certainly was not executed is refused as such, and all else is {@code UNKNOWN}; the
+ * session is then given up, since it could not tell the next number.
+ * </ul>
+ * Not for several threads.
+ */
+public final class Pipeline {
+    /** Takes the answers in order. */
+    @FunctionalInterface
+    public interface Answers {
+        /** Takes the next one; returns false when the one after it should be kept back for a while. */
+        boolean add(int position, KvReply reply) throws IOException;
+    }
+
+    /** How it goes on where nothing may wait. */
+    public enum Progress {
+        /** Every slot is answered. */
+        DONE,
+        /** An answer will come. */
+        PENDING,
+        /** {@link #run} must do the rest. */
+        STUCK
+    }
+
+    private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
+    /** A thread that must not wait has to copy what the socket does not take. */
+    private static final long LONGEST_COPIED_REPLY = 128 << 10;
+    private static final Result NO_LEADER = new Result.Refused(
+        new KvReply.Failure(Code.UNAVAILABLE, "no leader is known here; not executed"), true);
+
+    private static final KvReply NOT_KEPT = new KvReply.Failure(Code.UNKNOWN,
+        "it was executed, but its result is no longer kept; read before doing it again");
+
+    /** What a result means for its slot. */
+    private enum Verdict {
+        /** It has its answer, from the state machine. */
+        ANSWERED,
+        /** Certainly not executed, and answered so. */
+        REFUSED,
+        /** Time is up and it may have been executed. */
+        UNKNOWN,
+        /** Certainly not executed, since its session is gone or counts otherwise; it may run under another. */
+        EXPIRED,
+        /** To be submitted again as it is. */
+        AGAIN
+    }
+
+    private final Router router;
+    private final Route local;
+    /** Likewise the replica in this process, where nothing may wait. */
+    private final Route here;
+    private final ConnectionReads reads;
+    private final SessionPool sessions;
+    private final long requestDeadlineNs;
+    private Caller caller = Caller.ANONYMOUS;
+    private NodeSession session;
+    private boolean running;
+    private boolean direct;
+    private LastRound lastRound = LastRound.FINE;
+    private long pauseNs;
+    private long deadlineNs;
+    /** The first slot whose answer was not handed out. */
+    private int next;
+    /** Whether attempts are under way that {@link #begin} made. */
+    private boolean begun;
+    /** The way by which {@link #begin} gave this batch to the couriers, which counts its replies; or null. */
+    private Route sharedWay;
+    /** Whether this batch has the memory for its replies from the log of this node. */
+    private boolean hasRoom;
+    /** Whether a script of this batch was outdated, after which the leader's state has a time within the batch. */
+    private boolean wasOutdated;
+
+    public Pipeline(Router router, SessionPool sessions, long requestDeadlineNs) {
+        this(router, new ConnectionReads(), null, sessions, requestDeadlineNs);
+    }
+
+    /** Makes the pipeline of a connection; {@code shared} asks for the reads of the thread that must not wait. */
+    public Pipeline(Router router, ConnectionReads reads, SharedReads shared, SessionPool sessions,
+                    long requestDeadlineNs) {
+        this.router = router;
+        this.local = router.local(reads);
+        this.here = router.local(reads, shared);
+        this.reads = reads;
+        this.sessions = sessions;
+        this.requestDeadlineNs = requestDeadlineNs;
+    }
+
+    /** From now on this connection's requests are answered here or not at all. */
+    public void direct() {
+        direct = true;
+    }
+
+    /** Sets for whom the next batch is executed. A session stays with its user. */
+    public void actFor(Caller next) {
+        if (next.owner() != caller.owner()) {
+            close();
+        }
+        caller = next;
+        here.actFor(next);
+    }
+
+    /** Takes slots to be answered, and submits them if that is possible here and now. Does not wait. */
+    public void begin(List<Slot> slots) {
+        start();
+        if (!router.levels().passes(slots)) {
+            return;
+        }
+        boolean asks = false;
+        for (final Slot slot : slots) {
+            asks |= slot.reply == null;
+            if (slot.needsNumber() && session == null) {
+                session = sessions.take(caller.owner());
+                if (session == null) {
+                    return; // one must be opened
+                }
+            }
+        }
+        if (!asks) {
+            return;
+        }
+        final Route way = direct || router.servesHere(reads.needed()) ? here
+            : router.forwarder().shared(slots, caller, deadlineNs);
+        if (way != null && (!way.equals(here) || takeRoom(slots, false))) {
+            sharedWay = way.equals(here) ? null : way;
+            numberFrom(slots, 0);
+            submit(way, slots, 0);
+            way.flush();
+            begun = true;
+        }
+    }
+
+    /**
+     * Hands out the answers that are there. Does not wait.
+     *
+     * @param wake called when it can go on, perhaps more than once, after {@link Progress#PENDING}
+     */
+    public Progress advance(List<Slot> slots, Answers answers, Runnable wake) throws IOException {
+        boolean goesOn = true;
+        while (next < slots.size()) {
+            final Slot slot = slots.get(next);
+            if (!goesOn || (slot.reply == null && slot.attempt == null)) {
+                return Progress.STUCK;
+            }
+            if (slot.reply == null) {
+                if (slot.attempt.wakeWhenDone(wake)) {
+                    return Progress.PENDING;
+                }
+                if (!(slot.attempt.await(deadlineNs) instanceof Result.Answered answered)
+                    || answered.isSessionError()) {
+                    return Progress.STUCK;
+                }
+                slot.attempt = null;
+                follow(judge(slot, answered), slots, next);
+            }
+            if (slot.reply.keptBytes() > LONGEST_COPIED_REPLY) {
+                return Progress.STUCK;
+            }
+            goesOn = handOut(slots, answers);
+        }
+        end();
+        return Progress.DONE;
+    }
+
+    /** Answers every slot, or those left of a batch that was begun. */
+    public void run(List<Slot> slots, Answers answers) throws IOException {
+        if (!running) {
+            start();
+        }
+        if (!begun) {
+            router.levels().await(slots, reads.needed(), deadlineNs - requestDeadlineNs / 2); // the rest needs time too
+        }
+        while (next < slots.size()) {
+            numberFrom(slots, next);
+            final int before = next;
+            round(slots, answers);
+            if (next < slots.size() && next == before && slots.get(next).reply == null) {
+                pause();
+            }
+        }
+        end();
+    }
+
+    private void start() {
+        running = true;
+        wasOutdated = false;
+        hasRoom = false;
+        next = 0;
+        deadlineNs = System.nanoTime() + requestDeadlineNs;
+        pauseNs = FIRST_PAUSE_NS;
+    }
+
+    private void end() {
+        running = false;
+        if (reads.room() != null) {
+            reads.room().endExpecting();
+        }
+        begun = false;
+        closeSharedWay();
+    }
+
+    private void closeSharedWay() {
+        if (sharedWay != null) {
+            sharedWay.close();
+            sharedWay = null;
+        }
+    }
+
+    /** Gives the session back, if nothing under it is open, and the room of the replies that were not handed out. */
+    public void close() {
+        closeSharedWay();
+        if (session != null && !running) {
+            sessions.giveBack(session);
+        }
+        session = null;
+    }
+
+    /** Gives every write that has none its number, under this connection's session. */
+    private void numberFrom(List<Slot> slots, int first) {
+        for (int i = first; i < slots.size(); i++) {
+            final Slot slot = slots.get(i);
+            if (slot.needsNumber()) {
+                if (session == null) {
+                    session = sessions.take(caller.owner());
+                }
+                if (session == null) {
+                    slot.reply = openSession();
+                }
+                if (session != null) {
+                    slot.client = session.client;
+                    slot.sequence = session.assign();
+                }
+            }
+        }
+    }
+
+    /** @return null, or why there is none */
+    private KvReply openSession() {
+        final Slot open = Slot.of(new Call.OpenSession());
+        pauseNs = FIRST_PAUSE_NS;
+        while (open.reply == null) {
+            final Optional<Route> route = route();
+            if (route.isPresent()) {
+                try (Route way = route.get()) {
+                    open.attempt = way.submit(open.call);
+                    way.flush();
+                    judge(open, open.attempt.await(deadlineNs));
+                }
+            } else {
+                judge(open, NO_LEADER);
+            }
+            if (open.reply == null) {
+                pause();
+            }
+        }
+        if (open.reply instanceof KvReply.Int client) {
+            session = new NodeSession(client.value(), caller.owner());
+            return null;
+        }
+        return open.reply;
+    }
+
+    private void pause() {
+        LockSupport.parkNanos(Math.min(pauseNs, deadlineNs - System.nanoTime()));
+        pauseNs = Math.min(pauseNs + pauseNs / 8, LONGEST_PAUSE_NS); // slowly: a hand-over is soon over
+        if (lastRound == LastRound.FINE) {
+            lastRound = LastRound.REFUSED;
+        }
+    }
+
+    private Optional<Route> route() {
+        final Optional<Route> way = direct ? Optional.of(local)
+            : router.route(local, reads, lastRound, deadlineNs);
+        way.ifPresent(route -> route.actFor(caller));
+        lastRound = LastRound.FINE;
+        return way;
+    }
+
+    /** Submits what has no answer, or goes on with what was begun, and waits for one answer after the other. */
+    private void round(List<Slot> slots, Answers answers) throws IOException {
+        answerKnown(slots, answers);
+        if (next == slots.size()) {
+            return;
+        }
+        final boolean underWay = begun && slots.get(next).attempt != null;
+        begun = false;
+        final Optional<Route> route = underWay ? Optional.of(here) : route();
+        if (route.isEmpty()) {
+            follow(judge(slots.get(next), NO_LEADER), slots, next);
+            return;
+        }
+        try (Route way = route.get()) {
+            if (!underWay) {
+                if (way.equals(local) && !takeRoom(slots, true)) {
+                    follow(judge(slots.get(next), new Result.Refused(ReplyRoom.NO_ROOM, false)), slots, next);
+                    return;
+                }
+                submit(way, slots, next);
+                way.flush();
+            }
+            while (next < slots.size() && slots.get(next).attempt != null) {
+                final Slot slot = slots.get(next);
+                final Result result = slot.attempt.await(deadlineNs);
+                slot.attempt = null;
+                final Verdict verdict = judge(slot, result);
+                if (slot.reply == null) {
+                    Settlement.settleFrom(slots, next + 1); // before the numbers that these attempts had are forgotten
+                    follow(verdict, slots, next);
+                    break;
+                }
+                follow(verdict, slots, next);
+                answerKnown(slots, answers);
+            }
+        }
+    }
+
+    /** Time in the queue for memory is not the leader's. */
+    private boolean takeRoom(List<Slot> slots, boolean mayWait) {
+        if (!hasRoom) {
+            final long sinceNs = mayWait ? System.nanoTime() : 0;
+            hasRoom = reads.room() == null || router.expect(slots, next, reads.room(), mayWait);
+            deadlineNs += mayWait ? System.nanoTime() - sinceNs : 0;
+        }
+        return hasRoom;
+    }
+
+    private void answerKnown(List<Slot> slots, Answers answers) throws IOException {
+        while (next < slots.size() && slots.get(next).reply != null) {
+            handOut(slots, answers);
+        }
+    }
+
+    private boolean handOut(List<Slot> slots, Answers answers) throws IOException {
+        final Slot slot = slots.get(next);
+        if (slot.isWatched) {
+            reads.room().unwatch(slot);
+        }
+        final boolean goesOn = answers.add(next, slot.reply);
+        slot.reply = KvReply.Ok.OK; // a long value must not stay for as long as its batch lasts
+        next++;
+        return goesOn;
+    }
+
+    private void submit(Route way, List<Slot> slots, int first) {
+        final boolean isHere = way.equals(here) || way.equals(local);
+        Slot lastWrite = null;
+        for (int i = first; i < slots.size(); i++) {
+            final Slot slot = slots.get(i);
+            if (slot.reply != null) {
+                continue;
+            }
+            if (slot.needsNumber()) {
+                return; // its session was lost on the way: it gets its number in the next round
+            }
+            if (!slot.mayFollow(lastWrite)) {
+                return;
+            }
+            if (isHere && lastWrite != null && slot.call instanceof Call.Update && slot.endsBatch()
+                && !router.countsWork()) {
+                return; // its memory is judged by the state that the writes before it leave
+            }
+            lastWrite = slot.isHarmless() ? lastWrite : slot;
+            slot.attempt = switch (slot.call) {
+                case Call.Update update -> {
+                    final long acknowledged = slot.numberedHere ? session.acknowledged() : slot.acknowledged;
+                    yield way.resubmit(slot.client, slot.sequence, acknowledged, update.command(),
+                        Math.max(slot.outdated, wasOutdated ? 1 : 0));
+                }
+                case Call.Look look -> way.submit(look);
+                case Call.OpenSession open -> way.submit(open);
+                case Call.CloseSession close -> way.submit(close);
+                case Call.ChangeUsers change -> way.submit(change);
+            };
+            if (isHere && i > first && slot.expectedBytes > 0 && slot.attempt instanceof ReplicaCall call) {
+                reads.room().watch(slot, call);
+            }
+            if (slot.attempt.isRefused()) {
+                return; // what comes later must not overtake it
+            }
+        }
+    }
+
+    /** Decides what a result means, and sets the slot's answer if it is final. */
+    private Verdict judge(Slot slot, Result result) {
+        final boolean late = System.nanoTime() >= deadlineNs || Thread.currentThread().isInterrupted();
+        return switch (result) {
+            case Result.Answered answered -> judge(slot, answered, late);
+            case Result.Refused refused -> {
+                if (refused.failure().equals(Effects.OUTDATED)) {
+                    slot.outdated++;
+                    wasOutdated = true;
+                }
+                final boolean elsewhereOnly = direct && refused.failure().code() == Code.NOTLEADER;
+                yield refused.mayRetry() && !late && !elsewhereOnly ? Verdict.AGAIN : refuse(slot, refused.failure());
+            }
+            case Result.Lost lost -> {
+                slot.unknown = !slot.isHarmless();
+                lastRound = late ? lastRound : LastRound.LOST;
+                yield late
+                    ? refuse(slot, new KvReply.Failure(Code.UNAVAILABLE, lost.why() + "; not executed"))
+                    : Verdict.AGAIN;
+            }
+        };
+    }
+
+    private Verdict judge(Slot slot, Result.Answered answered, boolean late) {
+        final KvReply reply = answered.reply();
+        final Code code = reply instanceof KvReply.Failure failure ? failure.code() : null;
+        if (!answered.isSessionError()) {
+            slot.reply = slot.numberedHere && code == Code.STALE ? NOT_KEPT : reply;
+            if (slot.runsAtLeader()) {
+                deadlineNs = System.nanoTime() + requestDeadlineNs; // each script of a batch may take seconds
+            }
+            return Verdict.ANSWERED;
+        }
+        if (slot.numberedHere && !slot.unknown) {
+            return Verdict.EXPIRED;
+        }
+        if (slot.numberedHere && code == Code.SEQUENCE && !late) {
+            return Verdict.AGAIN;
+        }
+        return refuse(slot, (KvReply.Failure) reply);
+    }
+
+    /** The final word on what did not get its answer: a refusal only if no attempt at all can have been executed. */
+    private Verdict refuse(Slot slot, KvReply.Failure failure) {
+        if (slot.unknown) {
+            slot.reply = new KvReply.Failure(Code.UNKNOWN, "it may have been executed, or may yet be: "
+                + failure.message().replace("; not executed", ""));
+            return Verdict.UNKNOWN;
+        }
+        slot.reply = failure.code() == Code.NOTLEADER ? notLeader()
+            : slot.numberedHere ? failure : failure.forSessions();
+        return Verdict.REFUSED;
+    }
+
+    private KvReply.Failure notLeader() {
+        return direct ? router.notLeader()
+            : new KvReply.Failure(Code.UNAVAILABLE, "no leader took it in time; not executed");
+    }
+
+    /** Draws the consequences of a verdict for the session, and for the later writes under it. */
+    private void follow(Verdict verdict, List<Slot> slots, int position) {
+        final Slot slot = slots.get(position);
+        if (!slot.numberedHere) {
+            return;
+        }
+        switch (verdict) {
+            case ANSWERED -> session.answered(slot.sequence);
+            case REFUSED -> {
+                if (slot.runsAtLeader()
+                    || (slot.reply instanceof KvReply.Failure failure && failure.code() == Code.OOM)) {
+                    goOnAfter(slots, position);
+                } else if (!session.takeBack(slot.sequence)) {
+                    session = null;
+                    Settlement.refuseAfter(slots, position);
+                }
+            }
+            case UNKNOWN -> {
+                session = null;
+                findOutAfter(slots, position);
+            }
+            case EXPIRED -> {
+                session = null;
+                sessions.forget();
+                slots.subList(position, slots.size()).stream().filter(Slot::isNumberedHere).forEach(Slot::forgetNumber);
+            }
+            case AGAIN -> {
+                // the session stands as it is
+            }
+        }
+    }
+
+    /**
+     * Memory is refused to commands that need more of it, and a script for reasons of its own: what follows gets other
+     * numbers and is tried by itself. Nothing can have been executed after a number that never will be.
+     */
+    private void goOnAfter(List<Slot> slots, int position) {
+        final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
+        boolean settled = true;
+        for (final Slot later : slots.subList(position + 1, slots.size())) {
+            if (!later.isNumberedHere()) {
+                continue;
+            }
+            final Attempt attempt = later.attempt;
+            later.attempt = null;
+            final Result result = attempt == null ? NO_LEADER : attempt.await(untilNs);
+            settled &= !later.unknown && !(result instanceof Result.Lost);
+            if (result instanceof Result.Refused(KvReply.Failure why, boolean mayRetry) && !mayRetry) {
+                later.reply = why;
+            } else {
+                later.forgetNumber();
+            }
+        }
+        if (settled) {
+            session.takeBackFrom(slots.get(position).sequence);
+        } else {
+            session = null; // one of its numbers may yet come into the log
+        }
+    }
+
+    /** After a number whose fate is unknown, each later one that was submitted may know its own. */
+    private void findOutAfter(List<Slot> slots, int position) {
+        final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
+        for (final Slot later : slots.subList(position + 1, slots.size())) {
+            if (!later.isNumberedHere()) {
+                continue;
+            }
+            final KvReply reply = Settlement.settle(later, untilNs);
+            if (reply != null) {
+                later.reply = reply;
+            } else if (later.unknown) {
+                refuse(later, new KvReply.Failure(Code.UNKNOWN, "so may an earlier write of this pipeline"));
+            } else {
+                later.forgetNumber();
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.balsa.kv.server.pipeline;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.server.route.Route.Attempt;
+import io.balsa.kv.server.route.Route.Result;
+import io.balsa.kv.server.route.Slot;
+
+/** Finds out what became of writes that were under way behind one that has no answer. */
+final class Settlement {
+    /** How long to wait, for all attempts of a round together, to learn what became of those that lead nowhere. */
+    static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private Settlement() {
+    }
+
+    /** Nothing can have been executed after a number that never will be: the rest is refused for the same reason. */
+    static void refuseAfter(List<Slot> slots, int position) {
+        for (final Slot later : slots.subList(position + 1, slots.size())) {
+            if (later.isNumberedHere()) {
+                later.reply = slots.get(position).reply;
+            }
+        }
+    }
+
+    /** Ends the attempts from here on, before the numbers that they had are forgotten. */
+    static void settleFrom(List<Slot> slots, int start) {
+        final long untilNs = System.nanoTime() + TIMEOUT_NS;
+        for (final Slot slot : slots.subList(start, slots.size())) {
+            if (slot.call != null && slot.reply == null && settle(slot, untilNs) != null) {
+                slot.unknown = !slot.isHarmless(); // executed: it will get its stored reply when it is submitted again
+            }
+        }
+    }
+
+    /** Ends the attempt under way, noting whether it can still be executed; its answer, if it has come. */
+    static KvReply settle(Slot slot, long untilNs) {
+        final Attempt attempt = slot.attempt;
+        slot.attempt = null;
+        if (attempt == null || slot.isHarmless()) {
+            return null;
+        }
+        return switch (attempt.await(untilNs)) {
+            case Result.Refused refused -> null;
+            case Result.Lost lost -> {
+                slot.unknown = true;
+                yield null;
+            }
+            case Result.Answered answered -> answered.isSessionError() ? null : answered.reply();
+        };
+    }
+}

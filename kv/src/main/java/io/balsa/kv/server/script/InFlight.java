@@ -1,0 +1,200 @@
+package io.balsa.kv.server.script;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.kv.server.route.Route.Result;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Effects;
+import io.balsa.kv.store.KvStateMachine;
+import io.balsa.kv.store.KvView;
+import io.balsa.kv.store.SpeculativeState;
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Lists the entries that this node has proposed and not applied yet, and keeps the {@link SpeculativeState} of them.
+ * One thread at a time asks for forecasts; the rest is for any thread.
+ */
+final class InFlight {
+    /** A log that rests for longer leaves the state with an old time. */
+    private static final long LONGEST_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Holds one proposal. */
+    static final class Entry {
+        private final long serial;
+        private final Command command;
+        private final long offeredNs;
+        private volatile boolean hasFailed;
+
+        private Entry(long serial, Command command, long offeredNs) {
+            this.serial = serial;
+            this.command = command;
+            this.offeredNs = offeredNs;
+        }
+    }
+
+    /** Holds the state that has the entries up to a serial number, and lacks the later ones. */
+    private record Applied(long serial, KvView view) {
+    }
+
+    private final KvStateMachine machine;
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private volatile long lastSerial;
+    /** Null while nothing is listed. */
+    private volatile Applied applied;
+    private volatile long appliedNs;
+    private volatile long commitNs;
+    private volatile boolean isUnreliable;
+    /** The last forecast, or null. It began behind {@link #baseSerial}, and ends with {@link #speculatedSerial}. */
+    private volatile SpeculativeState state;
+    private long baseSerial;
+    private volatile long speculatedSerial;
+
+    InFlight(KvStateMachine machine, long nowNs) {
+        this.machine = machine;
+        appliedNs = nowNs - 2 * LONGEST_REST_NS;
+    }
+
+    /** Lists a command just before it is offered. */
+    synchronized Entry add(Command command, long nowNs) {
+        final long serial = lastSerial + 1;
+        if (isEmpty()) {
+            applied = new Applied(serial - 1, machine.view());
+        }
+        lastSerial = serial;
+        entries.add(new Entry(serial, command, nowNs));
+        return entries.getLast();
+    }
+
+    /** Takes back an entry that was refused on the spot. */
+    void refused(Entry entry) {
+        entry.hasFailed = true;
+    }
+
+    /** Notes the fate of an entry. Takes no lock, since the node's loop calls it right after applying the entry. */
+    void settled(Entry entry, Result result, long nowNs) {
+        if (result instanceof Result.Answered answered && !answered.reply().equals(Effects.OUTDATED)
+            && !answered.isSessionError()) {
+            final Applied before = applied;
+            if (before != null && before.serial < entry.serial) {
+                applied = new Applied(entry.serial, machine.view());
+            }
+        } else {
+            isUnreliable = true;
+            entry.hasFailed = true;
+        }
+        if (entry.serial > speculatedSerial) {
+            state = null; // it is of no more use, and has not counted what this entry replaced
+        }
+        if (result instanceof Result.Answered) {
+            appliedNs = nowNs;
+            commitNs = nowNs - entry.offeredNs;
+        }
+    }
+
+    /** Returns how long the entry that was applied last had been under way. */
+    long commitNs() {
+        return commitNs;
+    }
+
+    /** Tells whether no forecast is of use: it was too large, or an entry had no effect and dooms some behind it. */
+    boolean isUnreliable() {
+        return isUnreliable;
+    }
+
+    synchronized boolean isEmpty() {
+        dropUpTo(applied);
+        return entries.isEmpty();
+    }
+
+    synchronized boolean hasScripts() {
+        return !isEmpty() && entries.stream().anyMatch(entry -> entry.command.op() == OpCode.EFFECTS);
+    }
+
+    private void dropUpTo(Applied last) {
+        while (!entries.isEmpty() && (entries.getFirst().hasFailed || entries.getFirst().serial <= last.serial)) {
+            entries.removeFirst();
+        }
+    }
+
+    /** Tells whether the log has been busy since the last entry was applied, so that its time is one commit old. */
+    synchronized boolean isBusy(long nowNs) {
+        return (isEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= LONGEST_REST_NS;
+    }
+
+    /** Tells whether an entry was listed after the last forecast. */
+    boolean hasNewEntries() {
+        return lastSerial != speculatedSerial;
+    }
+
+    /** Forgets all entries, and lets go of the states. */
+    synchronized void clear() {
+        entries.clear();
+        applied = null;
+        state = null;
+        isUnreliable = false;
+    }
+
+    /**
+     * Returns the state behind all listed entries, at the time that was applied last. The forecast begins anew once as
+     * many entries were applied as are under way, so each is executed here twice on average at most.
+     *
+     * @param isEager   whether to begin anew after any entry that was applied
+     * @param allowance the memory that it may keep beside the state
+     * @return null where it needs more
+     */
+    SpeculativeState speculate(boolean isEager, long allowance) {
+        final ArrayDeque<Command> newer = new ArrayDeque<>();
+        SpeculativeState built = state;
+        synchronized (this) {
+            final Applied last = applied;
+            dropUpTo(last);
+            final KvView now = machine.view();
+            if (entries.isEmpty()) {
+                built = beginAt(lastSerial, now);
+            } else if (built == null || last.serial > speculatedSerial
+                || last.serial - baseSerial >= (isEager ? 1 : entries.size())) {
+                built = beginAt(last.serial, now.written() == last.view.written() ? now : last.view);
+            }
+            final Iterator<Entry> backwards = entries.descendingIterator();
+            for (Entry entry = next(backwards); entry != null; entry = next(backwards)) {
+                if (!entry.hasFailed) {
+                    newer.addFirst(entry.command);
+                }
+            }
+            speculatedSerial = lastSerial;
+            state = null;
+            built = built.at(now.moment());
+        }
+        while (!newer.isEmpty() && built.view().knowsTime()) {
+            built = built.after(newer.removeFirst());
+            if (built.keptBytes() > allowance) {
+                isUnreliable = true;
+                return null;
+            }
+        }
+        state = built;
+        return built;
+    }
+
+    /** Takes the forecast of one entry more than the last forecast had, unless it needs more than the allowance. */
+    void extend(SpeculativeState longer, long allowance) {
+        if (longer.keptBytes() <= allowance) {
+            final long serial = speculatedSerial + 1;
+            speculatedSerial = serial;
+            state = longer;
+        }
+    }
+
+    private Entry next(Iterator<Entry> backwards) {
+        final Entry entry = backwards.hasNext() ? backwards.next() : null;
+        return entry != null && entry.serial > speculatedSerial ? entry : null;
+    }
+
+    private SpeculativeState beginAt(long serial, KvView view) {
+        baseSerial = serial;
+        speculatedSerial = serial;
+        return SpeculativeState.of(view);
+    }
+}

@@ -1,0 +1,72 @@
+package io.balsa.kv.server.script;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.server.route.ReplicaCall;
+import io.balsa.kv.server.route.Route.Result;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Effects;
+import io.balsa.raft.Outcome;
+
+/** Holds a script or a plain write on its way through the {@link WriteOrder}. */
+final class QueuedWrite extends ReplicaCall {
+    static final Result BUSY = Result.Refused.because(Outcome.Reason.OVERLOADED);
+    /** Bounds the scripts' entries of one round, since their replies wait in memory until the client reads them. */
+    private static final long ROUND_BYTES = 256 << 10;
+
+    final Caller caller;
+    final long client;
+    final long sequence;
+    final long acknowledged;
+    final Command command;
+    /** How many runs of this script were outdated at their entries. */
+    int outdated;
+    /** The key whose commit the script waits for; null where it waits for all. */
+    byte[] awaitedKey;
+    boolean hasWaited;
+    /** The next write of its round, while that waits for this one. The order's lock guards it and those below. */
+    QueuedWrite next;
+    boolean hasPassed;
+    /** What the round may still take; used up by a refusal, which nothing may overtake. */
+    long roundBytes = ROUND_BYTES;
+    private final AtomicBoolean isClaimed = new AtomicBoolean();
+
+    QueuedWrite(Caller caller, long client, long sequence, long acknowledged, Command command, int outdated) {
+        this.caller = caller;
+        this.client = client;
+        this.sequence = sequence;
+        this.acknowledged = acknowledged;
+        this.command = command;
+        this.outdated = outdated;
+    }
+
+    static boolean isOutdated(Result result) {
+        return result instanceof Result.Answered(KvReply reply) && reply.equals(Effects.OUTDATED);
+    }
+
+    /** Takes the write for the log, unless its caller has given up. */
+    boolean claim() {
+        return !isClaimed.getAndSet(true);
+    }
+
+    /** Takes back the claim of an entry that had no effect. */
+    void unclaim() {
+        isClaimed.set(false);
+    }
+
+    boolean isGivenUp() {
+        return isClaimed.get();
+    }
+
+    /** Passes on the result of the entry. The pipeline submits an outdated script again, with all behind it. */
+    void take(Result result) {
+        complete(isOutdated(result) ? new Result.Refused(Effects.OUTDATED, true) : result);
+    }
+
+    @Override
+    protected Result overdue() {
+        return claim() ? BUSY : super.overdue();
+    }
+}

@@ -1,0 +1,49 @@
+package io.balsa.kv.server.script;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.NodeRequest;
+import io.balsa.kv.resp.Request;
+import io.balsa.kv.resp.RequestParser;
+import io.balsa.kv.resp.RequestReader;
+import io.balsa.kv.script.ScriptHost;
+import io.balsa.kv.script.Scripts;
+import io.balsa.kv.store.Needs;
+
+/** Runs scripts, and answers those of their calls that concern the node and no key. For any thread. */
+public final class ScriptCalls {
+    private static final Set<String> ALLOWED = Set.of("PING", "ECHO", "SELECT", "INFO", "PUBSUB");
+    private static final KvReply NOT_ALLOWED = KvReply.Failure.error("This Redis command is not allowed from script");
+
+    private final Scripts scripts = new Scripts();
+    private volatile Function<NodeRequest, KvReply> node = request -> NOT_ALLOWED;
+
+    public void askNodeBy(Function<NodeRequest, KvReply> answers) {
+        node = answers;
+    }
+
+    /** As {@link Scripts#execute}; {@code store} gets the commands on keys, and the unknown ones. */
+    public KvReply execute(List<byte[]> words, ScriptHost store) {
+        return scripts.execute(words, called -> {
+            final String name = CommandTable.name(called.getFirst());
+            if (Needs.isKnown(name) || !RequestParser.hasRow(name)) {
+                return store.call(called);
+            }
+            return ALLOWED.contains(name) ? answer(called) : NOT_ALLOWED;
+        });
+    }
+
+    private KvReply answer(List<byte[]> words) {
+        return switch (RequestParser.parse(new RequestReader.RawRequest(words, null, 0, 0))) {
+            case Request.Immediate(KvReply reply) -> reply;
+            case Request.OfConnection.Select select ->
+                select.exists() ? KvReply.Ok.OK : KvReply.Failure.error("DB index is out of range");
+            case NodeRequest request -> node.apply(request);
+            default -> NOT_ALLOWED;
+        };
+    }
+}

@@ -1,0 +1,59 @@
+package io.balsa.kv.server.script;
+
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.server.route.LocalRoute;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Command;
+
+/** Hands calls to the replica in this process. While scripts run, all writes go by way of its {@link ScriptRunner}. */
+public final class ScriptRoute implements Route {
+    private final LocalRoute local;
+    private final ScriptRunner runner;
+    private Caller caller = Caller.ANONYMOUS;
+    /** The write of this round that the trials got last, or null. */
+    private QueuedWrite last;
+
+    public ScriptRoute(LocalRoute local, ScriptRunner runner) {
+        this.local = local;
+        this.runner = runner;
+    }
+
+    @Override
+    public Attempt submit(long client, long sequence, long acknowledged, Command command) {
+        return resubmit(client, sequence, acknowledged, command, 0);
+    }
+
+    @Override
+    public Attempt resubmit(long client, long sequence, long acknowledged, Command command, int outdated) {
+        if (!command.runsAtLeader() && !runner.isActive()) {
+            return local.submit(client, sequence, acknowledged, command);
+        }
+        final QueuedWrite write = new QueuedWrite(caller, client, sequence, acknowledged, command, outdated);
+        runner.submit(write, last);
+        last = write;
+        return write;
+    }
+
+    @Override
+    public Attempt submit(Call call) {
+        return local.submit(call);
+    }
+
+    @Override
+    public void actFor(Caller next) {
+        caller = next;
+        local.actFor(next);
+    }
+
+    @Override
+    public void flush() {
+        last = null;
+        local.flush();
+    }
+
+    @Override
+    public void close() {
+        local.close();
+    }
+}

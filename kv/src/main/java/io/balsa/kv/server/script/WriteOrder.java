@@ -1,0 +1,171 @@
+package io.balsa.kv.server.script;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.function.LongSupplier;
+
+import io.balsa.kv.server.route.LocalRoute;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.server.route.Route.Attempt;
+import io.balsa.kv.server.route.Route.Result;
+import io.balsa.kv.store.Command;
+
+/**
+ * Offers all writes of a node in one order while it runs scripts, and lists them as {@link InFlight}. A plain write
+ * goes at once, unless it follows a script of its connection or a script holds writes back. For any thread.
+ */
+final class WriteOrder {
+    private final LocalRoute local;
+    private final InFlight inFlight;
+    private final LongSupplier clockNs;
+    private final Runnable onSettled;
+    private final ArrayDeque<QueuedWrite> scripts = new ArrayDeque<>();
+    private final ArrayDeque<QueuedWrite> held = new ArrayDeque<>();
+    private boolean holds;
+    private volatile boolean isActive;
+
+    /** Makes the order; {@code onSettled} runs after each entry whose fate has become known. */
+    WriteOrder(LocalRoute local, InFlight inFlight, LongSupplier clockNs, Runnable onSettled) {
+        this.local = local;
+        this.inFlight = inFlight;
+        this.clockNs = clockNs;
+        this.onSettled = onSettled;
+    }
+
+    /** Tells whether plain writes have to come through here. */
+    boolean isActive() {
+        return isActive;
+    }
+
+    /**
+     * Takes a write, and tells whether it has made the order active.
+     *
+     * @param before the write before it in its round, or null
+     */
+    synchronized boolean add(QueuedWrite write, QueuedWrite before) {
+        final boolean activates = !isActive && write.command.runsAtLeader();
+        isActive = isActive || activates;
+        if (before == null) {
+            advance(write);
+        } else {
+            before.next = write;
+            if (before.hasPassed) {
+                advance(behind(before));
+            }
+        }
+        return activates;
+    }
+
+    /** Lets plain writes go their own way again, unless a script has come. */
+    synchronized boolean deactivate() {
+        if (scripts.isEmpty()) {
+            inFlight.clear();
+            isActive = false;
+        }
+        return !isActive;
+    }
+
+    /** Hands out the scripts whose turn in their rounds has come. Each must be given to {@link #pass}. */
+    synchronized void moveScriptsTo(Collection<QueuedWrite> taken) {
+        taken.addAll(scripts);
+        scripts.clear();
+    }
+
+    synchronized void hold() {
+        holds = true;
+    }
+
+    synchronized void release() {
+        holds = false;
+        while (!held.isEmpty()) {
+            advance(held.removeFirst());
+        }
+    }
+
+    /** Offers the effects of a script; or returns null and holds writes back, where some came after the forecast. */
+    synchronized Attempt offerUnlessOvertaken(QueuedWrite script, Command effects, long growth) {
+        if (inFlight.hasNewEntries()) {
+            hold();
+            return null;
+        }
+        if (!script.claim()) {
+            return Route.Unsent.OVERLOADED;
+        }
+        for (final byte[] piece : effects.arguments()) {
+            script.roundBytes -= piece.length;
+        }
+        final InFlight.Entry entry = inFlight.add(effects, clockNs.getAsLong());
+        local.actFor(script.caller);
+        return watched(entry, local.submit(script.client, script.sequence, script.acknowledged, effects, growth));
+    }
+
+    /** Ends the turn of a script: the attempt gives its result, and its round goes on. */
+    synchronized void pass(QueuedWrite script, Attempt attempt) {
+        follow(script, attempt);
+        advance(behind(script));
+    }
+
+    private void advance(QueuedWrite first) {
+        for (QueuedWrite write = first; write != null; write = behind(write)) {
+            if (write.roundBytes <= 0) {
+                follow(write, Route.Unsent.OVERLOADED);
+            } else if (write.command.runsAtLeader()) {
+                scripts.add(write);
+                return;
+            } else if (holds) {
+                held.add(write);
+                return;
+            } else {
+                follow(write, write.claim() ? offer(write) : Route.Unsent.OVERLOADED);
+            }
+        }
+    }
+
+    private static QueuedWrite behind(QueuedWrite passed) {
+        final QueuedWrite next = passed.next;
+        passed.hasPassed = true;
+        passed.next = null;
+        if (next != null) {
+            next.roundBytes = passed.roundBytes;
+        }
+        return next;
+    }
+
+    private Attempt offer(QueuedWrite write) {
+        final InFlight.Entry entry = isActive ? inFlight.add(local.marked(write.command), clockNs.getAsLong()) : null;
+        local.actFor(write.caller);
+        final Attempt attempt = local.submit(write.client, write.sequence, write.acknowledged, write.command);
+        return entry == null ? attempt : watched(entry, attempt);
+    }
+
+    private Attempt watched(InFlight.Entry entry, Attempt attempt) {
+        if (attempt.isRefused()) {
+            inFlight.refused(entry);
+        } else {
+            whenDone(attempt, () -> {
+                inFlight.settled(entry, resultOf(attempt), clockNs.getAsLong());
+                onSettled.run();
+            });
+        }
+        return attempt;
+    }
+
+    private static void follow(QueuedWrite write, Attempt attempt) {
+        if (attempt.isRefused()) {
+            write.roundBytes = 0;
+        }
+        whenDone(attempt, () -> write.take(resultOf(attempt)));
+    }
+
+    /** Runs an action that may be repeated. */
+    private static void whenDone(Attempt attempt, Runnable action) {
+        if (!attempt.wakeWhenDone(action)) {
+            action.run();
+        }
+    }
+
+    /** Returns the result without waiting; it is {@link Result.Lost} while there is none. */
+    static Result resultOf(Attempt attempt) {
+        return attempt.await(System.nanoTime());
+    }
+}
