@@ -21,6 +21,7 @@
   <modules>
     <module>engine</module>
     <module>engine/testkit</module>
+    <module>engine/harness</module>
     <module>log-mmap</module>
     <module>transport-aeron</module>
     <module>engine/node</module>
@@ -117,6 +118,7 @@
       <dependency><groupId>io.balsa</groupId><artifactId>engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>

@@ -11,8 +11,9 @@
   <properties>
     <module.name>io.balsa.benchmarks</module.name>
     <test.quick>ArgumentsTest,ReportTest</test.quick>
-    <!-- a program, which nothing depends on -->
-    <signatures.skip>true</signatures.skip>
+    <!-- a program that runs from a checkout, with the unpublished harness -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <main.class>io.balsa.benchmarks.Main</main.class>
     <!-- what to run, see io.balsa.benchmarks.Main -->
     <bench.args/>
@@ -26,6 +27,7 @@
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>

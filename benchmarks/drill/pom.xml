@@ -13,14 +13,16 @@
   <properties>
     <module.name>io.balsa.benchmarks.drill</module.name>
     <test.quick>TenuresTest</test.quick>
-    <!-- a program, which nothing depends on -->
-    <signatures.skip>true</signatures.skip>
+    <!-- a program that runs from a checkout, with the unpublished harness -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
     <dependency><groupId>io.balsa</groupId><artifactId>benchmarks</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>kv</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId></dependency>
   </dependencies>
 
   <profiles>

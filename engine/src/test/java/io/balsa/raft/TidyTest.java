@@ -62,7 +62,8 @@ final class TidyTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final List<String> MODULES =
         List.of("engine", "engine/testkit", "engine/tests", "engine/node", "transport-aeron", "log-mmap", "kv",
-            "engine/monitor", "engine/admin", "engine/cli", "mapreduce", "engine/typed", "engine/client", "benchmarks");
+            "engine/monitor", "engine/admin", "engine/cli", "mapreduce", "engine/typed", "engine/client", "benchmarks",
+            "engine/harness");
 
     @Test
     void theCoreNeedsTheLanguageAndItselfOnly() {
