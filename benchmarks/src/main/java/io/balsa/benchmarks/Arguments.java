@@ -22,7 +22,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 record Arguments(boolean quick, List<String> words, CommandLineOptions given) {
     static final String USAGE = "jmh [--quick] [--json FILE] [JMH's options, which -h lists] [REGEX ...]";
 
-    private static final String QUICK_BENCHMARKS = "\\.(Commit|Read)(Latency|Throughput)\\.|" + Table.FLOOR;
+    private static final String QUICK_BENCHMARKS = "\\.(Commit|Read)(Latency|Throughput)\\.|" + JmhReport.FLOOR;
 
     static Arguments parse(List<String> args) throws CommandLineOptionException {
         boolean quick = false;

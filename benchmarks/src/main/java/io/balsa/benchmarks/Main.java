@@ -49,7 +49,7 @@ public final class Main {
             describeMachine(out);
             final Runner runner = arguments.asksForJmhOutput() ? new Runner(arguments.options())
                 : new Runner(arguments.options(), progressOnly(err));
-            new Table(runner.run()).print(out);
+            new JmhReport(runner.run()).print(out);
             return 0;
         } catch (CommandLineOptionException e) {
             err.println("jmh: " + e.getMessage() + "; usage: " + Arguments.USAGE);

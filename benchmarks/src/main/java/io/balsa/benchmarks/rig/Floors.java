@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.benchmarks.FloorFile;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 

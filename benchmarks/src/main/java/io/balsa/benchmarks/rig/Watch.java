@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.benchmarks.FloorFile;
 import io.balsa.benchmarks.rig.Incident.Cause;
 
 /**

@@ -21,18 +21,18 @@ import org.openjdk.jmh.util.ListStatistics;
 import org.openjdk.jmh.util.Statistics;
 
 /** Prints the results of a run: each figure is a median over iterations, with the least and the greatest of them. */
-final class Table {
+final class JmhReport {
     /** The benchmark that commits are compared with. */
     static final String FLOOR = "FileFloor.writeAndForceByThree";
     private static final int FLOOR_FILES = 3;
 
-    private static final String PACKAGE = Table.class.getPackageName() + '.';
+    private static final String PACKAGE = JmhReport.class.getPackageName() + '.';
     private static final String ALLOCATED = "gc.alloc.rate.norm";
     private static final double MICROS_A_SECOND = 1e6;
 
     private final Collection<RunResult> results;
 
-    Table(Collection<RunResult> results) {
+    JmhReport(Collection<RunResult> results) {
         this.results = results;
     }
 
@@ -46,7 +46,7 @@ final class Table {
             out.println("| " + String.join(" | ", name(result), call(result), parameters(result.getParams()),
                 sampled ? spread(micros(result, 50), "%,.1f") : "", sampled ? spread(micros(result, 99), "%,.1f") : "",
                 sampled ? "" : spread(perSecond(result), "%,.0f"), besideFloor(result),
-                String.format(Locale.ROOT, "%,.0f", over(result, Table::allocated).getPercentile(50))) + " |");
+                String.format(Locale.ROOT, "%,.0f", over(result, JmhReport::allocated).getPercentile(50))) + " |");
         }
         out.println();
         out.println("The disk's floor is the p50 of " + FLOOR + ". Allocation covers all threads of the JVM.");
@@ -58,7 +58,7 @@ final class Table {
 
     private static String call(RunResult result) {
         final String[] classAndMethod = name(result).split("\\.", 2);
-        final Method[] methods = Class.forName(Table.class.getModule(), PACKAGE + classAndMethod[0]).getMethods();
+        final Method[] methods = Class.forName(JmhReport.class.getModule(), PACKAGE + classAndMethod[0]).getMethods();
         return Arrays.stream(methods).filter(method -> method.getName().equals(classAndMethod[1]))
             .map(method -> method.getAnnotation(Call.class)).filter(Objects::nonNull).map(Call::value).findAny()
             .orElse("");

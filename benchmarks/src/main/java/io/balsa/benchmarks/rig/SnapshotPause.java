@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.rig;
 
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -14,6 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.benchmarks.NodeLogs;
+import io.balsa.benchmarks.Scratch;
+import io.balsa.benchmarks.Tally;
 import io.balsa.benchmarks.Tally.Add;
 import io.balsa.benchmarks.Tally.Command;
 import io.balsa.node.LocalGroup;

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.rig;
+package io.balsa.benchmarks;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.agrona.IoUtil;
 
 /** Appends to a file that was filled with zeros before, and forces each append. At its end it begins again. */
-final class FloorFile implements Closeable {
+public final class FloorFile implements Closeable {
     private static final int PAGE = 4096;
 
     private final FileChannel file;
@@ -21,7 +21,7 @@ final class FloorFile implements Closeable {
     private int position;
 
     /** With {@code mapped}, it stores into a mapping and calls {@code msync}; else write and {@code fdatasync}. */
-    FloorFile(Path path, int bytes, boolean mapped) throws IOException {
+    public FloorFile(Path path, int bytes, boolean mapped) throws IOException {
         file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         data = ByteBuffer.allocateDirect(bytes);
         // Page by page: the page cache then holds it in small pieces, and a force writes only what was touched.
@@ -33,7 +33,7 @@ final class FloorFile implements Closeable {
     }
 
     /** Returns when so many more bytes are on the disk. */
-    void append(int length) throws IOException {
+    public void append(int length) throws IOException {
         if (length > data.capacity() - position) {
             position = 0;
         }
