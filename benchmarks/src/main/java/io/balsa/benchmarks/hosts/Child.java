@@ -17,10 +17,10 @@ public final class Child implements AutoCloseable {
     Child(String name, List<String> command) throws IOException {
         this.name = name;
         process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        final String greeting = readLine();
-        if (!greeting.equals(READY)) {
+        final String firstLine = readLine();
+        if (!firstLine.equals(READY)) {
             close();
-            throw new IOException(name + " did not start: " + greeting);
+            throw new IOException(name + " did not start: " + firstLine);
         }
     }
 

@@ -15,7 +15,7 @@ final class TcpEnd {
     static final String CONNECT = "connect";
 
     private static final InetSocketAddress RECEIVER = new InetSocketAddress(Hosts.address(TcpStream.RECEIVER), 5001);
-    private static final int PATIENCE_MS = 30_000;
+    private static final int TIMEOUT_MS = 30_000;
 
     private final byte[] block = new byte[64 << 10];
     private Socket connection = new Socket();
@@ -44,8 +44,8 @@ final class TcpEnd {
         connection.close();
         connection = new Socket();
         connection.setTcpNoDelay(true);
-        connection.setSoTimeout(PATIENCE_MS);
-        connection.connect(RECEIVER, PATIENCE_MS);
+        connection.setSoTimeout(TIMEOUT_MS);
+        connection.connect(RECEIVER, TIMEOUT_MS);
         return Child.READY;
     }
 

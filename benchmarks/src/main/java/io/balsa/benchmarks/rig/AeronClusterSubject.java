@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class AeronClusterSubject implements Subject {
     private static final long KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
     private static final int LONGEST_COMMAND = 1 << 20;
 
     private final Nodes nodes;
@@ -41,8 +41,8 @@ final class AeronClusterSubject implements Subject {
     public void start(Answers answers) throws Exception {
         nodes.start();
         final AeronCluster.Context context = new AeronCluster.Context()
-            .messageTimeoutNs(PATIENCE_NS)
-            .newLeaderTimeoutNs(PATIENCE_NS)
+            .messageTimeoutNs(TIMEOUT_NS)
+            .newLeaderTimeoutNs(TIMEOUT_NS)
             .egressListener(new Replies(answers));
         if (layout == Layout.JVM) {
             context.aeronDirectoryName(setting.memory(AeronClusterNode.APPOINTED).toString())

@@ -22,7 +22,7 @@ final class Caller implements Answers {
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
     private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long TRY_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long LOOK_AGAIN_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long LATE_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(2);
@@ -168,13 +168,13 @@ final class Caller implements Answers {
                 tryAtNs = now + TRY_AGAIN_NS;
             }
             subject.poll();
-            LockSupport.parkNanos(LOOK_AGAIN_NS);
+            LockSupport.parkNanos(POLL_NS);
         }
         final long answerNs = first.endNs;
         while (System.nanoTime() - answerNs < LATE_ANSWERS_NS) {
             subject.poll();
             answered.clear();
-            LockSupport.parkNanos(LOOK_AGAIN_NS);
+            LockSupport.parkNanos(POLL_NS);
         }
         trying = false;
         return answerNs;

@@ -49,7 +49,7 @@ record Cell(Map<String, String> values) {
         return new Cell(values);
     }
 
-    /** From what was measured between two looks at the machine. */
+    /** From what was measured between two samples of the machine. */
     static Cell of(Map<String, String> circumstances, Histogram latencies, Machine before, Machine after,
                    long otherCpuNs) {
         final Map<String, String> values = new LinkedHashMap<>(circumstances);

@@ -18,7 +18,7 @@ import org.agrona.CloseHelper;
 
 /** Writes to three {@link ClientNode}s through one ordered stream of a {@link BalsaClient} with a key. */
 final class ClientSubject implements Subject {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final List<Integer> IDS = IntStream.range(0, NODES).boxed().toList();
 
@@ -36,7 +36,7 @@ final class ClientSubject implements Subject {
         this.answers = answers;
         nodes.start();
         client = BalsaClient.of(IDS.stream().map(ClientNode::address).toList()).key(ClientNode.KEY).open();
-        stream = client.stream(ClientNode.COMMANDS, Codec.LONG, PATIENCE);
+        stream = client.stream(ClientNode.COMMANDS, Codec.LONG, TIMEOUT);
     }
 
     @Override
@@ -87,7 +87,7 @@ final class ClientSubject implements Subject {
     /** Returns the answer of a {@link ClientNode}. */
     private static byte[] time(int id, int bytes, long ns) throws IOException {
         try (Socket node = new Socket(Ports.host(id), Ports.of(id, Ports.CONTROL))) {
-            node.setSoTimeout((int) PATIENCE.plusNanos(ns).toMillis());
+            node.setSoTimeout((int) TIMEOUT.plusNanos(ns).toMillis());
             node.getOutputStream()
                 .write(ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(bytes).putLong(ns).array());
             return node.getInputStream().readAllBytes();

@@ -32,7 +32,7 @@ final class EtcdSubject implements Subject {
     private static final int KEY_BYTES = Long.BYTES;
     private static final byte FIRST_FIELD = 1 << 3 | 2;
     private static final byte SECOND_FIELD = 2 << 3 | 2;
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Nodes nodes;
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofMillis(50)).build();
@@ -41,7 +41,7 @@ final class EtcdSubject implements Subject {
     private final Map<Integer, ManagedChannel> channels = new HashMap<>();
     private int leader = -1;
     private volatile boolean refused;
-    private long lookAgainNs = System.nanoTime();
+    private long nextPollNs = System.nanoTime();
 
     /** @param connectionEach whether each slot has a connection of its own */
     EtcdSubject(Nodes nodes, boolean connectionEach) {
@@ -106,13 +106,13 @@ final class EtcdSubject implements Subject {
     }
 
     private boolean findLeader() {
-        if (System.nanoTime() - lookAgainNs < 0) {
+        if (System.nanoTime() - nextPollNs < 0) {
             return false;
         }
         for (int id = 0; id < NODES && leader < 0; id++) {
             leader = leads(id) ? id : -1;
         }
-        lookAgainNs = System.nanoTime() + LOOK_AGAIN_NS;
+        nextPollNs = System.nanoTime() + POLL_NS;
         return leader >= 0;
     }
 

@@ -29,7 +29,7 @@ final class FileChanges implements Closeable {
     /** Balsa, Aeron (a new recording each for service and consensus module), SOFAJRaft, Ratis and jgroups-raft. */
     private static final Pattern SNAPSHOT =
         Pattern.compile(".*\\.snapshot|\\d*[13579]-0\\.rec|snapshot_\\d+|snapshot\\.\\d+_\\d+|state_snapshot\\.raft");
-    private static final long PATIENCE_MS = 100;
+    private static final long TIMEOUT_MS = 100;
 
     private final WatchService service;
 
@@ -62,7 +62,7 @@ final class FileChanges implements Closeable {
 
     /** Waits briefly for changes, and passes them on. */
     void poll(Consumer<Incident> incidents) throws InterruptedException {
-        final WatchKey key = service.poll(PATIENCE_MS, TimeUnit.MILLISECONDS);
+        final WatchKey key = service.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS);
         if (key != null) {
             for (WatchEvent<?> event : key.pollEvents()) {
                 meaning(String.valueOf(event.context()), ENTRY_CREATE.equals(event.kind()))

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Three node processes behind their {@link Gate}s; the caller keeps one connection, to the leader. */
 final class GateSubject implements Subject {
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int SEND_FROM_BYTES = 32 << 10;
 
     private final Nodes nodes;
@@ -21,7 +21,7 @@ final class GateSubject implements Subject {
     private Answers answers;
     private SocketChannel channel;
     private int leader = -1;
-    private long lookAgainNs = System.nanoTime();
+    private long nextPollNs = System.nanoTime();
 
     /** With {@code sleeps}, a poll that finds no work waits in a {@link SocketWait}. */
     GateSubject(Nodes nodes, boolean sleeps) {
@@ -125,14 +125,14 @@ final class GateSubject implements Subject {
     }
 
     private boolean findLeader() {
-        if (System.nanoTime() - lookAgainNs < 0) {
+        if (System.nanoTime() - nextPollNs < 0) {
             return false;
         }
         for (int id = 0; id < NODES && channel == null; id++) {
             channel = connectedIfLeader(id);
             leader = channel == null ? leader : id;
         }
-        lookAgainNs = System.nanoTime() + LOOK_AGAIN_NS;
+        nextPollNs = System.nanoTime() + POLL_NS;
         in.clear();
         out.clear();
         return channel != null;
@@ -150,7 +150,7 @@ final class GateSubject implements Subject {
             request(in, Gate.LEADS, 0, new byte[0]);
             candidate.write(in.flip());
             in.clear().limit(Gate.ANSWER_BYTES);
-            final long deadline = System.nanoTime() + PATIENCE_NS;
+            final long deadline = System.nanoTime() + TIMEOUT_NS;
             while (in.hasRemaining() && candidate.read(in) >= 0 && System.nanoTime() - deadline < 0) {
                 Thread.yield();
             }

@@ -14,7 +14,7 @@ import io.balsa.benchmarks.hosts.Hosts;
 
 /** Runs etcd on hosts. Each start of a member is a new process, since etcd needs no warm-up. */
 final class HostedEtcd implements HostedMembers {
-    private static final int PATIENCE_MS = 2_000;
+    private static final int TIMEOUT_MS = 2_000;
 
     private final Processes processes;
     private volatile boolean snapshots;
@@ -81,8 +81,8 @@ final class HostedEtcd implements HostedMembers {
     /** Asks at a port of their own: the clients' port of a member that needed a snapshot opens only after 7 s. */
     private static String metrics(int id) throws IOException {
         final URLConnection request = URI.create(metricsUrl(id) + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
-        request.setConnectTimeout(PATIENCE_MS);
-        request.setReadTimeout(PATIENCE_MS);
+        request.setConnectTimeout(TIMEOUT_MS);
+        request.setReadTimeout(TIMEOUT_MS);
         try (InputStream answer = request.getInputStream()) {
             return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         }

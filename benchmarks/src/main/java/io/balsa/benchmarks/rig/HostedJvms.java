@@ -13,7 +13,7 @@ import io.balsa.benchmarks.rig.RestartableMember.Request;
 
 /** Runs a {@link RestartableMember} on each host. The JVMs outlive their members, and so stay warm. */
 final class HostedJvms implements HostedMembers {
-    private static final int PATIENCE_MS = 30_000;
+    private static final int TIMEOUT_MS = 30_000;
 
     private final Processes processes;
 
@@ -67,7 +67,7 @@ final class HostedJvms implements HostedMembers {
 
     private static String ask(int id, Request request) throws IOException {
         try (Socket socket = new Socket(Ports.host(id), Ports.of(id, Ports.CONTROL))) {
-            socket.setSoTimeout(PATIENCE_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
             new DataOutputStream(socket.getOutputStream()).writeUTF(request.name());
             final String answer = new DataInputStream(socket.getInputStream()).readUTF();
             if (answer.startsWith(RestartableMember.FAILED)) {

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * node, and one thread waits for all of them.
  */
 final class RespSubject implements Subject {
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int KEY_BYTES = Long.BYTES;
     private static final byte[] SET = RespClient.ascii("SET");
     private static final byte[] GET = RespClient.request(RespClient.ascii("GET"), new byte[KEY_BYTES]);
@@ -38,7 +38,7 @@ final class RespSubject implements Subject {
     private Answers answers;
     private int leader = -1;
     private int answered;
-    private long lookAgainNs = System.nanoTime();
+    private long nextPollNs = System.nanoTime();
 
     /** @param addresses where clients find each node */
     RespSubject(Nodes nodes, List<String> addresses, Writes writes) {
@@ -88,13 +88,13 @@ final class RespSubject implements Subject {
     }
 
     private boolean findLeader() {
-        if (System.nanoTime() - lookAgainNs < 0) {
+        if (System.nanoTime() - nextPollNs < 0) {
             return false;
         }
         for (int id = 0; id < addresses.size() && leader < 0; id++) {
             leader = leads(addresses.get(id)) ? id : -1;
         }
-        lookAgainNs = System.nanoTime() + LOOK_AGAIN_NS;
+        nextPollNs = System.nanoTime() + POLL_NS;
         return leader >= 0;
     }
 
@@ -102,7 +102,7 @@ final class RespSubject implements Subject {
     private static boolean leads(String address) {
         try (RespClient client = RespClient.connect(address)) {
             client.send(INFO);
-            final long deadlineNs = System.nanoTime() + PATIENCE_NS;
+            final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
             String info = client.receive();
             while (info == null && System.nanoTime() - deadlineNs < 0) {
                 Thread.sleep(1);

@@ -36,7 +36,7 @@ import org.agrona.CloseHelper;
 final class SlowGroup implements AutoCloseable {
     private static final String NAME = "overload";
     private static final Query<Long, Long> WORK = new Query<>("work", Codec.LONG, Codec.LONG);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final boolean hasKeys;
     private final ClusterKey clusterKey = ClusterKey.generate();
@@ -71,7 +71,7 @@ final class SlowGroup implements AutoCloseable {
         NodeLogs.warningsOnly();
         try {
             members = LocalGroup.start(Subject.NODES, scratch.resolve("group"), this::start);
-            nodes.forEach(node -> node.submit(Codec.LONG.encode(0L), PATIENCE).orElseThrow());
+            nodes.forEach(node -> node.submit(Codec.LONG.encode(0L), TIMEOUT).orElseThrow());
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -114,7 +114,7 @@ final class SlowGroup implements AutoCloseable {
                 .submitAsync(Codec.LONG.encode(callNs), timeout).thenApply(Entrance.Ending::of);
             case STREAM -> {
                 final List<CommandStream<Long, Long>> streams =
-                    openClients(clientCount).stream().map(client -> openStream(client, PATIENCE)).toList();
+                    openClients(clientCount).stream().map(client -> openStream(client, TIMEOUT)).toList();
                 yield (number, callNs, timeout) -> pick(streams, number).submitAsync(callNs, timeout)
                     .thenApply(Entrance.Ending::of);
             }
@@ -140,7 +140,7 @@ final class SlowGroup implements AutoCloseable {
             final BalsaClient.Builder client = BalsaClient.of(addresses).cluster(NAME);
             opened.add((hasKeys ? client.key(clientKey) : client).open());
             clients.add(opened.getLast());
-            opened.getLast().query(WORK, 0L, Reading.LEADER, PATIENCE);
+            opened.getLast().query(WORK, 0L, Reading.LEADER, TIMEOUT);
         }
         return opened;
     }

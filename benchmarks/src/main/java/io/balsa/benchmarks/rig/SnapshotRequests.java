@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * The request is a file, which reaches nodes in this process and in others alike.
  */
 final class SnapshotRequests {
-    private static final long LOOK_MS = 200;
+    private static final long POLL_MS = 200;
 
     private SnapshotRequests() {
     }
@@ -51,7 +51,7 @@ final class SnapshotRequests {
         Thread.ofPlatform().daemon().name("snapshot-requests").start(() -> {
             try {
                 while (true) {
-                    TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+                    TimeUnit.MILLISECONDS.sleep(POLL_MS);
                     if (Files.exists(file(setting))) {
                         serve(id, file(setting), node);
                     }
@@ -77,7 +77,7 @@ final class SnapshotRequests {
                 node.snapshot();
                 dueNs += everyNs;
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }
     }
 }

@@ -28,7 +28,7 @@ final class Watch {
 
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LATE_NS = TimeUnit.MICROSECONDS.toNanos(500);
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long SLOW_FORCE_NS = TimeUnit.MILLISECONDS.toNanos(3);
     private static final int PROBE_FILE_BYTES = 64 << 10;
     private static final int PROBE_BYTES = 64;
@@ -95,7 +95,7 @@ final class Watch {
 
     private Void stolenTime() {
         for (long before = Machine.stolenNs(); !stopped;) {
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_NS);
             final long stolen = Machine.stolenNs();
             if (stolen > before) {
                 incidents.add(Incident.ended(Cause.STOLEN, System.nanoTime(), stolen - before));
@@ -108,7 +108,7 @@ final class Watch {
     private Void forces(Path probe) throws IOException {
         try (FloorFile file = new FloorFile(probe, PROBE_FILE_BYTES, false)) {
             while (!stopped) {
-                LockSupport.parkNanos(LOOK_NS);
+                LockSupport.parkNanos(POLL_NS);
                 final long before = System.nanoTime();
                 file.append(PROBE_BYTES);
                 final long now = System.nanoTime();

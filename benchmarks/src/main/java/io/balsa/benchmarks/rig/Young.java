@@ -31,7 +31,7 @@ final class Young implements AutoCloseable {
 
     private static final Duration IDLE_FROM = Duration.ofSeconds(10);
     private static final Duration IDLE_FOR = Duration.ofSeconds(4);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int FIRST_PORT = Ports.firstFor(ProcessHandle.current().pid());
     private static final int CLIENT_PORT = FIRST_PORT + 50;
 
@@ -148,7 +148,7 @@ final class Young implements AutoCloseable {
     private static Socket connect(int node) throws IOException {
         final Socket socket = new Socket(InetAddress.getLoopbackAddress(), CLIENT_PORT + node);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         return socket;
     }
 
@@ -164,9 +164,9 @@ final class Young implements AutoCloseable {
     }
 
     private String nextLine() throws InterruptedException {
-        final String line = lines.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        final String line = lines.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (line == null) {
-            throw new IllegalStateException("the nodes were silent for " + PATIENCE.toSeconds() + " s");
+            throw new IllegalStateException("the nodes were silent for " + TIMEOUT.toSeconds() + " s");
         }
         return line;
     }

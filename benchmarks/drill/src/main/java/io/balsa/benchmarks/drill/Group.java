@@ -16,7 +16,7 @@ import io.balsa.raft.spi.RaftException;
 final class Group {
     static final int MEMBERS = 3;
     /** A group that takes longer to recover fails the drill. */
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final long POLL_MS = 200;
 
@@ -130,7 +130,7 @@ final class Group {
 
     /** Waits in the same way for a value. */
     <T> T awaitValue(String what, Attempt<Optional<T>> attempt) throws IOException, InterruptedException {
-        final long deadlineNs = journal.nowNs() + PATIENCE.toNanos();
+        final long deadlineNs = journal.nowNs() + TIMEOUT.toNanos();
         String failure = "";
         while (journal.nowNs() < deadlineNs) {
             try {
@@ -144,6 +144,6 @@ final class Group {
             }
             Thread.sleep(POLL_MS);
         }
-        throw new IllegalStateException(name + ": waited " + PATIENCE.toSeconds() + " s for " + what + failure);
+        throw new IllegalStateException(name + ": waited " + TIMEOUT.toSeconds() + " s for " + what + failure);
     }
 }

@@ -58,7 +58,7 @@ public final class LedgerNode {
             .answer(node.raft(), Ledger.STATE, any -> ledger.snapshot())
             .answer(node.raft(), Ledger.SLOW, ledger::slowly).start();
         if (start == Program.Start.FOUND && id == 0) {
-            node.enableFeed(Group.PATIENCE).orElseThrow();
+            node.enableFeed(Group.TIMEOUT).orElseThrow();
         }
         return node;
     }
