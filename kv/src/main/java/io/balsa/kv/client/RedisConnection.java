@@ -3,12 +3,9 @@ package io.balsa.kv.client;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,24 +16,21 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
-import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.ProtocolException;
+import io.balsa.kv.resp.ReplyReader;
 import io.balsa.kv.resp.RespWriter;
 import io.balsa.kv.store.User;
 
-/**
- * Reads from a Redis server in RESP2. A string above {@link Limits#VALUE_BYTES} is cut to one byte more than that,
- * which shows that it is too long without the memory for it.
- */
+/** Reads from a Redis server in RESP2; {@link ReplyReader.Sender#REDIS} says in which form. */
 public final class RedisConnection implements AutoCloseable {
-    private static final int LONGEST_LINE = 4096;
+    private static final String NOT_REDIS = "it does not answer like Redis";
     private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d{1,9}):keys=([1-9]\\d{0,17})");
 
     private final Socket socket = new Socket();
-    private final InputStream in;
+    private final ReplyReader replies;
     private final RespWriter writer;
 
     /** Connects and logs in; throws a {@link CallException} when the server refuses the login or the database. */
@@ -47,7 +41,7 @@ public final class RedisConnection implements AutoCloseable {
             socket.setSoTimeout(millis);
             socket.setTcpNoDelay(true);
             final Socket outer = access.tls().isPresent() ? access.tls().get().secure(socket, address) : socket;
-            in = new BufferedInputStream(outer.getInputStream());
+            replies = new ReplyReader(outer.getInputStream(), ReplyReader.Sender.REDIS);
             writer = new RespWriter(new BufferedOutputStream(outer.getOutputStream()));
             if (access.login() instanceof Connector.Login.Password(String user, String password)) {
                 // Redis 5 knows no users.
@@ -82,7 +76,13 @@ public final class RedisConnection implements AutoCloseable {
 
     KvReply receive() throws IOException {
         writer.flush();
-        return read(0);
+        try {
+            return replies.next();
+        } catch (EOFException e) {
+            throw new IOException("it closed the connection", e);
+        } catch (ProtocolException e) {
+            throw new IOException(NOT_REDIS, e);
+        }
     }
 
     <R extends KvReply> R ask(Class<R> expected, Object... command) throws IOException {
@@ -139,61 +139,8 @@ public final class RedisConnection implements AutoCloseable {
         return expected.cast(reply);
     }
 
-    private KvReply read(int depth) throws IOException {
-        final int kind = in.read();
-        final byte[] line = line();
-        return switch (kind) {
-            case '+' -> new KvReply.Text(new String(line, US_ASCII));
-            case '-' -> new KvReply.Failure(KvReply.Code.VERBATIM, new String(line, US_ASCII));
-            case ':' -> new KvReply.Int(number(line));
-            case '$' -> bulk(number(line));
-            case '*' -> array(number(line), depth);
-            default -> throw notRedis();
-        };
-    }
-
-    private KvReply bulk(long length) throws IOException {
-        if (length < 0) {
-            return KvReply.Bulk.ABSENT;
-        }
-        final byte[] kept = in.readNBytes((int) Math.min(length, Limits.VALUE_BYTES + 1));
-        in.skipNBytes(length - kept.length);
-        line();
-        return new KvReply.Bulk(kept);
-    }
-
-    private KvReply array(long length, int depth) throws IOException {
-        if (depth >= Limits.REPLY_DEPTH || length > Limits.REPLY_VALUES) {
-            throw notRedis();
-        }
-        final List<KvReply> items = new ArrayList<>();
-        while (items.size() < length) {
-            items.add(read(depth + 1));
-        }
-        return new KvReply.Many(KvReply.Shape.ARRAY, items);
-    }
-
-    private byte[] line() throws IOException {
-        final ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int next = in.read(); next != '\r'; next = in.read()) {
-            if (next < 0 || line.size() == LONGEST_LINE) {
-                throw next < 0 ? new EOFException("it closed the connection") : notRedis();
-            }
-            line.write(next);
-        }
-        in.skipNBytes(1);
-        return line.toByteArray();
-    }
-
-    private static long number(byte[] line) throws IOException {
-        if (!Decimal.isNumber(line)) {
-            throw notRedis();
-        }
-        return Decimal.parse(line);
-    }
-
     private static IOException notRedis() {
-        return new IOException("it does not answer like Redis");
+        return new IOException(NOT_REDIS);
     }
 
     @Override

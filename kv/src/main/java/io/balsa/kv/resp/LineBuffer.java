@@ -25,11 +25,11 @@ final class LineBuffer {
         length += count;
     }
 
-    /** The line has ended: a carriage return at its end is none of it. */
-    void end() {
-        if (length > 0 && bytes[length - 1] == '\r') {
-            length--;
-        }
+    /** Ends the line: drops the carriage return at its end, and tells whether there was one. */
+    boolean end() {
+        final boolean hasReturn = length > 0 && bytes[length - 1] == '\r';
+        length -= hasReturn ? 1 : 0;
+        return hasReturn;
     }
 
     /** Returns the first character, which tells what a line is; a blank if there is none. */
@@ -55,6 +55,11 @@ final class LineBuffer {
             throw new ProtocolException("Protocol error: invalid " + what + " length");
         }
         return negative ? -number : number;
+    }
+
+    /** Returns the bytes behind the first character. */
+    byte[] rest() {
+        return Arrays.copyOfRange(bytes, 1, length);
     }
 
     int length() {

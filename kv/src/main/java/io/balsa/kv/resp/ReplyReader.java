@@ -1,77 +1,83 @@
 package io.balsa.kv.resp;
 
-import java.io.EOFException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
+import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
-import io.netty.handler.codec.redis.ArrayHeaderRedisMessage;
-import io.netty.handler.codec.redis.BulkStringHeaderRedisMessage;
-import io.netty.handler.codec.redis.BulkStringRedisContent;
-import io.netty.handler.codec.redis.ErrorRedisMessage;
-import io.netty.handler.codec.redis.FullBulkStringRedisMessage;
-import io.netty.handler.codec.redis.IntegerRedisMessage;
-import io.netty.handler.codec.redis.RedisMessage;
-import io.netty.handler.codec.redis.SimpleStringRedisMessage;
-import io.netty.util.ReferenceCountUtil;
 
-/** Reads a node's replies, in order, as the other side of {@link RespWriter}. */
-final class ReplyReader {
-    private static final int READ_BYTES = 16 << 10;
-    private static final int MAX_VALUES = 1 << 20;
+/** Reads replies in RESP2, in order, as the other side of {@link RespWriter}. */
+public final class ReplyReader {
     private static final int VALUE_BYTES = 24;
 
-    private final RespDecoder decoder = new RespDecoder();
-    private final BulkAssembly bulk = new BulkAssembly();
-    private final byte[] read = new byte[READ_BYTES];
-    private final InputStream in;
-    private List<byte[]> values;
-    private int valuesMissing;
-    private long bytesRead;
+    /** Says who sends the replies, which sets their limits and their form. */
+    public enum Sender {
+        /** Sends arrays of strings only, read as {@link KvReply.Values}, and errors with a {@link KvReply.Code}. */
+        MEMBER(1, 1 << 20, Limits.REPLY_BYTES, Limits.REPLY_BYTES),
+        /**
+         * Sends nested arrays, read as {@link KvReply.Many}. A string above {@link Limits#VALUE_BYTES} is cut to one
+         * byte more than that, which shows that it is too long without the memory for it.
+         */
+        REDIS(Limits.REPLY_DEPTH, Limits.REPLY_VALUES, Long.MAX_VALUE, Limits.VALUE_BYTES + 1);
+
+        private final int mostDepth;
+        private final int mostItems;
+        private final long longestString;
+        private final int keptBytes;
+
+        Sender(int mostDepth, int mostItems, long longestString, int keptBytes) {
+            this.mostDepth = mostDepth;
+            this.mostItems = mostItems;
+            this.longestString = longestString;
+            this.keptBytes = keptBytes;
+        }
+    }
+
+    /** Collects an array: in {@code values} from a member, where they take less memory, and else in {@code items}. */
+    private record OpenArray(int length, List<byte[]> values, List<KvReply> items) {
+        int size() {
+            return values.size() + items.size();
+        }
+    }
+
+    private final ReplyInput input;
+    private final Sender sender;
+    /** The arrays that lack items, the innermost first. */
+    private final ArrayDeque<OpenArray> arrays = new ArrayDeque<>();
     private LongPredicate memory = bytes -> true;
     /** Of the reply that is being read. */
     private long replyBytes;
     private boolean hasAskedForMuch;
 
-    ReplyReader(InputStream in) {
-        this.in = in;
+    public ReplyReader(InputStream in, Sender sender) {
+        this.input = new ReplyInput(in);
+        this.sender = sender;
     }
 
     /**
      * Waits for the next reply.
      *
-     * @throws java.net.SocketTimeoutException when the socket's time-out passed; what has come of the reply is kept
+     * @throws java.net.SocketTimeoutException when the socket's timeout passed; what has come of the reply is kept
      * @throws IOException                     when the connection ended; it is of no use any more
      */
-    KvReply next() throws IOException {
-        while (true) {
-            for (RedisMessage part = decoder.next(); part != null; part = decoder.next()) {
-                final KvReply reply;
-                try {
-                    reply = take(part);
-                } finally {
-                    ReferenceCountUtil.release(part);
-                }
-                if (reply != null) {
-                    if (values != null) {
-                        throw new ProtocolException("an array that holds something else than strings");
-                    }
-                    replyBytes = 0;
-                    hasAskedForMuch = false;
-                    return reply;
-                }
+    public KvReply next() throws IOException {
+        KvReply reply = null;
+        while (reply == null) {
+            reply = input.isInString() ? new KvReply.Bulk(input.string()) : take(input.line());
+            while (reply != null && !arrays.isEmpty()) {
+                reply = addToArray(reply);
             }
-            final int length = in.read(read);
-            if (length < 0) {
-                throw new EOFException("the node closed the connection");
-            }
-            bytesRead += length;
-            decoder.feed(read, length);
         }
+        replyBytes = 0;
+        hasAskedForMuch = false;
+        return reply;
     }
 
     void takeMemoryFrom(LongPredicate source) {
@@ -79,77 +85,92 @@ final class ReplyReader {
     }
 
     long bytesRead() {
-        return bytesRead;
+        return input.bytesRead();
     }
 
-    void close() {
-        decoder.close();
-    }
-
-    private KvReply take(RedisMessage part) throws IOException {
-        return switch (part) {
-            case SimpleStringRedisMessage text -> text.content().equals("OK")
-                ? KvReply.Ok.OK : new KvReply.Text(text.content());
-            case IntegerRedisMessage number -> new KvReply.Int(number.value());
-            case ErrorRedisMessage error -> failure(error.content());
-            case ArrayHeaderRedisMessage header -> start(header);
-            case BulkStringHeaderRedisMessage header -> {
-                if (header.bulkStringLength() > Limits.REPLY_BYTES) {
-                    throw new ProtocolException("a reply of " + header.bulkStringLength() + " bytes");
-                }
-                announce(header.bulkStringLength());
-                bulk.keep(header.bulkStringLength());
-                yield null;
-            }
-            case FullBulkStringRedisMessage whole -> value(whole.isNull() ? null : new byte[0]);
-            case BulkStringRedisContent piece -> {
-                final byte[] whole = bulk.add(piece);
-                yield whole == null ? null : value(whole);
-            }
-            default -> throw new ProtocolException("a reply that is not RESP2");
+    /** Returns the value of a line, or null where the line begins a string or an array. */
+    private KvReply take(LineBuffer line) throws IOException {
+        return switch (line.type()) {
+            case '+' -> text(new String(line.rest(), UTF_8));
+            case '-' -> failure(new String(line.rest(), UTF_8));
+            case ':' -> integer(line.rest());
+            case '$' -> beginString(line.number("bulk"));
+            case '*' -> beginArray(line.number("multibulk"));
+            default -> throw new IllegalStateException("a line of type " + line.type());
         };
+    }
+
+    private KvReply beginString(long length) throws IOException {
+        if (length < -1 || length > sender.longestString) {
+            throw new ProtocolException("a reply of " + length + " bytes");
+        }
+        if (length < 0) {
+            return KvReply.Bulk.ABSENT;
+        }
+        if (length > 0) {
+            announce(Math.min(length, sender.keptBytes));
+        }
+        input.beginString(length, sender.keptBytes);
+        return null;
     }
 
     /**
      * Takes the values that are missing of an array to be as long as the mean of those so far. Only the first large
      * estimate can wait for memory, so after it only the bytes that have come count.
      */
-    private void announce(int length) throws IOException {
+    private void announce(long length) throws IOException {
         replyBytes += length + VALUE_BYTES;
-        final long all = values == null || hasAskedForMuch ? replyBytes
-            : Math.min(Limits.REPLY_BYTES, replyBytes / (values.size() + 1) * (values.size() + valuesMissing));
+        final OpenArray array = arrays.peek();
+        final long all = array == null || hasAskedForMuch ? replyBytes
+            : Math.min(Limits.REPLY_BYTES, replyBytes / (array.size() + 1) * array.length);
         hasAskedForMuch |= all > ReadBudget.SMALL_BYTES;
         if (!memory.test(Math.max(all, replyBytes))) {
             throw new IOException("no memory for a reply of " + all + " bytes");
         }
     }
 
-    private KvReply start(ArrayHeaderRedisMessage header) throws ProtocolException {
-        if (values != null || header.length() > MAX_VALUES) {
-            throw new ProtocolException("an array inside an array, or of " + header.length() + " values");
+    private KvReply beginArray(long length) throws ProtocolException {
+        if (arrays.size() == sender.mostDepth || length < -1 || length > sender.mostItems) {
+            throw new ProtocolException("an array of " + length + " values inside " + arrays.size() + " arrays");
         }
-        if (header.length() <= 0) {
-            return new KvReply.Values(List.of());
-        }
-        valuesMissing = (int) header.length();
-        values = new ArrayList<>();
-        return null;
+        arrays.push(new OpenArray((int) length, new ArrayList<>(), new ArrayList<>()));
+        return length > 0 ? null : endArray();
     }
 
-    private KvReply value(byte[] value) {
-        if (values == null) {
-            return value == null ? KvReply.Bulk.ABSENT : new KvReply.Bulk(value);
+    /** Returns the innermost array if this was its last item, or else null. */
+    private KvReply addToArray(KvReply item) throws ProtocolException {
+        final OpenArray array = arrays.getFirst();
+        if (sender == Sender.REDIS) {
+            array.items.add(item);
+        } else if (item instanceof KvReply.Bulk(byte[] value)) {
+            array.values.add(value);
+        } else {
+            throw new ProtocolException("an array that holds something else than strings");
         }
-        values.add(value);
-        if (--valuesMissing > 0) {
-            return null;
-        }
-        final KvReply reply = new KvReply.Values(values);
-        values = null;
-        return reply;
+        return array.size() < array.length ? null : endArray();
     }
 
-    private static KvReply.Failure failure(String line) {
+    private KvReply endArray() {
+        final OpenArray array = arrays.pop();
+        return sender == Sender.REDIS ? new KvReply.Many(KvReply.Shape.ARRAY, array.items)
+            : new KvReply.Values(array.values);
+    }
+
+    private static KvReply text(String text) {
+        return text.equals("OK") ? KvReply.Ok.OK : new KvReply.Text(text);
+    }
+
+    private static KvReply integer(byte[] digits) throws ProtocolException {
+        if (!Decimal.isNumber(digits)) {
+            throw new ProtocolException("Protocol error: invalid integer");
+        }
+        return new KvReply.Int(Decimal.parse(digits));
+    }
+
+    private KvReply.Failure failure(String line) {
+        if (sender == Sender.REDIS) {
+            return new KvReply.Failure(KvReply.Code.VERBATIM, line);
+        }
         final int space = line.indexOf(' ');
         final String word = space < 0 ? line : line.substring(0, space);
         for (final KvReply.Code code : KvReply.Code.values()) {

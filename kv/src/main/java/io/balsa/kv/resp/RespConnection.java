@@ -52,7 +52,7 @@ public final class RespConnection implements AutoCloseable {
             serverKey = outer instanceof SSLSocket secured
                 ? secured.getSession().getPeerCertificates()[0].getPublicKey().getEncoded() : new byte[0];
             out = outer.getOutputStream();
-            replies = new ReplyReader(outer.getInputStream());
+            replies = new ReplyReader(outer.getInputStream(), ReplyReader.Sender.MEMBER);
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -193,21 +193,16 @@ public final class RespConnection implements AutoCloseable {
         return replies.next();
     }
 
-    @Override
-    public void close() {
-        closeSocket();
-        replies.close();
-    }
-
     private void sendOrClose(byte[] bytes) {
         try {
             out.write(bytes);
         } catch (IOException e) {
-            closeSocket(); // wakes the reader, which reports it
+            close(); // wakes the reader, which reports it
         }
     }
 
-    private void closeSocket() {
+    @Override
+    public void close() {
         try {
             socket.close();
         } catch (IOException e) {

@@ -1,15 +1,21 @@
 package io.balsa.kv.resp;
 
+import static io.balsa.kv.resp.ReplyReader.Sender.MEMBER;
+import static io.balsa.kv.resp.ReplyReader.Sender.REDIS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
@@ -31,28 +37,68 @@ import org.junit.jupiter.api.Test;
 /** Reads changed replies, and replies at their limits, as a client or a forwarding node does. */
 @Tag("fuzz")
 class RepliesFuzzTest {
+    @SuppressWarnings("StaticAssignmentOfThrowable") // a new one for each byte would count as the reader's allocation
+    private static final SocketTimeoutException STALL = new SocketTimeoutException();
+
     @Test
     void oneLongValueAmongShortOnesTakesNoMemoryForAThousand() throws IOException {
         final String small = "$1000\r\n" + "a".repeat(1_000) + "\r\n";
         final String reply = "*1000\r\n" + small + "$40000\r\n" + "b".repeat(40_000) + "\r\n" + small.repeat(998);
-        final ReplyReader reader = new ReplyReader(new ByteArrayInputStream(reply.getBytes(StandardCharsets.US_ASCII)));
+        final ReplyReader reader = new ReplyReader(new ByteArrayInputStream(Commands.bytes(reply)), MEMBER);
         final LongSummaryStatistics asked = new LongSummaryStatistics();
         reader.takeMemoryFrom(wanted -> {
             asked.accept(wanted);
             return true;
         });
         reader.next();
-        reader.close();
         assertEquals(999 * 1_024 + 40_024, asked.getMax());
     }
 
     @Test
     void replies() {
-        Fuzzer.of("resp-replies", input -> !read(new ByteArrayInputStream(input)).isEmpty())
+        Fuzzer.of("resp-replies", input -> readsAlikeInPieces(input, MEMBER))
             .refusal(ProtocolException.class).words("\r\n", "*", "$", "-", "*1\r\n", "$-1\r\n")
             .allocates(256 << 10, 128)
             .run(Stream.of("+OK\r\n+PONG\r\n", ":-12\r\n", "$5\r\nva\r\nl\r\n", "-DISKFULL OOM no room\r\n",
                 "*3\r\n$1\r\na\r\n$-1\r\n$0\r\n\r\n*0\r\n").map(Commands::bytes).toList(), 1_000);
+    }
+
+    @Test
+    void repliesOfRedis() {
+        Fuzzer.of("redis-replies", input -> readsAlikeInPieces(input, REDIS))
+            .refusal(ProtocolException.class).words("\r\n", "*", "$", "-", "*1\r\n", "$-1\r\n")
+            .allocates(256 << 10, 128)
+            .run(Stream.of("+zset\r\n:-2\r\n", "-NOAUTH Authentication required.\r\n",
+                "*2\r\n$1\r\n0\r\n*3\r\n$1\r\na\r\n*0\r\n:7\r\n*-1\r\n").map(Commands::bytes).toList(), 1_000);
+    }
+
+    @Test
+    void eachSenderHasItsFormOfErrorsAndArrays() throws IOException {
+        final byte[] bytes = Commands.bytes("-OOM déjà\r\n:-9223372036854775808\r\n*2\r\n$0\r\n\r\n$-1\r\n");
+        final KvReply least = new KvReply.Int(Long.MIN_VALUE);
+        assertEquals(List.of(new KvReply.Failure(KvReply.Code.OOM, "déjà"), least,
+            new KvReply.Values(Arrays.asList(new byte[0], null))), read(stalling(bytes), MEMBER));
+        assertEquals(List.of(new KvReply.Failure(KvReply.Code.VERBATIM, "OOM déjà"), least,
+            KvReply.Many.array(Commands.bulk(""), KvReply.Bulk.ABSENT)), read(stalling(bytes), REDIS));
+    }
+
+    @Test
+    void aLongStringOfRedisIsCutAndTheNextItemIsWhole() throws IOException {
+        final String value = "0123456789".repeat(Limits.VALUE_BYTES / 5);
+        final byte[] reply = Commands.bytes("*2\r\n*1\r\n$" + value.length() + "\r\n" + value + "\r\n:1\r\n");
+        final KvReply cut = Commands.bulk(value.substring(0, Limits.VALUE_BYTES + 1));
+        assertEquals(List.of(KvReply.Many.array(KvReply.Many.array(cut), KvReply.Int.ONE)),
+            read(new ByteArrayInputStream(reply), REDIS));
+    }
+
+    @Test
+    void whatIsNotRespIsRefused() {
+        for (final String reply : List.of("H", "+OK\n", ":1x\r\n", ":9223372036854775808\r\n", "$-2\r\n", "*-2\r\n",
+            "$1\r\nab", "$1\r\na\rb", "*1\r\n".repeat(Limits.REPLY_DEPTH + 1))) {
+            for (final ReplyReader.Sender sender : ReplyReader.Sender.values()) {
+                assertThrows(ProtocolException.class, () -> read(stalling(Commands.bytes(reply)), sender), reply);
+            }
+        }
     }
 
     /** An empty piece stands for an absent value. */
@@ -77,7 +123,7 @@ class RepliesFuzzTest {
         for (final String begun : List.of("$" + (Limits.REPLY_BYTES + 1) + "\r\n", "*1048577\r\n", "*1\r\n*1\r\n",
             "*2\r\n:1\r\n$" + rest.length() + "\r\n", "+")) {
             final ByteArrayInputStream in = new ByteArrayInputStream(Commands.bytes(begun + rest));
-            assertThrows(ProtocolException.class, () -> read(in), begun);
+            assertThrows(ProtocolException.class, () -> read(in, MEMBER), begun);
             assertTrue(rest.length() - in.available() <= 96 << 10, begun);
         }
     }
@@ -88,23 +134,47 @@ class RepliesFuzzTest {
             final String value = "0123456789".repeat(length / 10);
             final byte[] reply = Commands.bytes("$" + value.length() + "\r\n" + value + "\r\n");
             return () -> {
-                assertEquals(List.of(Commands.bulk(value)), read(new ByteArrayInputStream(reply)));
+                assertEquals(List.of(Commands.bulk(value)), read(new ByteArrayInputStream(reply), MEMBER));
                 return null;
             };
         });
     }
 
-    private static List<KvReply> read(InputStream in) throws IOException {
-        final ReplyReader reader = new ReplyReader(in);
+    private static boolean readsAlikeInPieces(byte[] input, ReplyReader.Sender sender) throws IOException {
+        final List<KvReply> replies = read(new ByteArrayInputStream(input), sender);
+        assertEquals(replies, assertDoesNotThrow(() -> read(stalling(input), sender)));
+        return !replies.isEmpty();
+    }
+
+    /** Gives one byte at a time, and times out before each. */
+    private static InputStream stalling(byte[] bytes) {
+        return new FilterInputStream(new ByteArrayInputStream(bytes)) {
+            private boolean stalls;
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                stalls = !stalls;
+                if (stalls) {
+                    throw STALL;
+                }
+                return super.read(into, offset, 1);
+            }
+        };
+    }
+
+    private static List<KvReply> read(InputStream in, ReplyReader.Sender sender) throws IOException {
+        final ReplyReader reader = new ReplyReader(in, sender);
         final List<KvReply> replies = new ArrayList<>();
         try {
             while (true) {
-                replies.add(reader.next());
+                try {
+                    replies.add(reader.next());
+                } catch (SocketTimeoutException stall) {
+                    assertSame(STALL, stall);
+                }
             }
         } catch (EOFException closed) {
             return replies;
-        } finally {
-            reader.close();
         }
     }
 }
