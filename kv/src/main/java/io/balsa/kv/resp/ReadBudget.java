@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Lends memory up to a fixed total, to whoever asks first. For any thread. */
 public final class ReadBudget implements Memory {
-    /** A shorter command is not counted: the number of connections bounds those. */
+    /** A shorter command or reply is not counted: the number of connections bounds those. */
     public static final int SMALL_BYTES = 16 << 10;
 
     private final long total;

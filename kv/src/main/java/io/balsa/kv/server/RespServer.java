@@ -117,15 +117,16 @@ public final class RespServer implements AutoCloseable {
                        Protection protection, HostPort advertised) {
         this.serverSocket = serverSocket;
         this.settings = settings;
-        this.upstreams = new Upstreams(settings.readBudget, protection.connector());
+        this.upstreams = new Upstreams(protection.connector());
         this.open = new OpenConnections(settings.maxConnections);
-        final Router router = new Router(replica, machine, upstreams);
+        final Router router =
+            new Router(replica, machine, new Forwarder(replica, machine, upstreams, settings.readBudget));
         router.usersAreConfirmed(protection.usersIndex() == 0);
         final Channels channels = new Channels(machine::users, settings.readBudget / 4);
         machine.listen(channels);
         final NodeServices node = new NodeServices(advertised, System.nanoTime(), open, new LongAdder(), channels,
             new LeaderWatch(replica, advertised, channels, machine::users, settings.requestDeadline.toNanos()),
-            new Upstreams(settings.readBudget, protection.connector()),
+            new Upstreams(protection.connector()),
             new ClientPaths(protection.tls(), new LeaderPath(replica, protection.connector()),
                 new FollowerHeaps(replica, router.gate(), protection.connector())));
         this.shared = new Shared(replica, machine, router,

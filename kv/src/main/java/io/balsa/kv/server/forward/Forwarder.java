@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.kv.resp.HostPort;
+import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.route.ReplyRoom;
 import io.balsa.kv.server.route.Route;
@@ -34,12 +35,15 @@ public final class Forwarder {
     private final Replica replica;
     private final KvStateMachine machine;
     private final Upstreams upstreams;
+    private final ReadBudget replies;
     private final ForwardBatcher batcher;
 
-    public Forwarder(Replica replica, KvStateMachine machine, Upstreams upstreams) {
+    /** Keeps {@code replyBytes} for replies on shared routes that turn out long. */
+    public Forwarder(Replica replica, KvStateMachine machine, Upstreams upstreams, long replyBytes) {
         this.replica = replica;
         this.machine = machine;
         this.upstreams = upstreams;
+        this.replies = new ReadBudget(replyBytes);
         this.batcher =
             new ForwardBatcher(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
     }
@@ -62,7 +66,7 @@ public final class Forwarder {
             || !SharedRoute.takes(slots, machine.view())) {
             return null;
         }
-        final Route way = new SharedRoute(batcher, upstreams.replies(), deadlineNs);
+        final Route way = new SharedRoute(batcher, replies, deadlineNs);
         way.actFor(caller);
         return way;
     }

@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.balsa.kv.data.Value;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.server.route.Route;
 import io.balsa.kv.server.route.Slot;
 import io.balsa.kv.store.Caller;
@@ -21,10 +22,10 @@ import io.balsa.kv.wire.OpCode;
 final class SharedRoute implements Route, ForwardedCall.Round {
     private static final int MOST_CALLS = 64;
     /** Of the requests and their expected replies. */
-    private static final int MOST_BYTES = ForwardedReplies.SMALL_BYTES;
+    private static final int MOST_BYTES = ReadBudget.SMALL_BYTES;
 
     private final ForwardBatcher batcher;
-    private final ForwardedReplies room;
+    private final ReadBudget budget;
     private final long deadlineNs;
     private final List<ForwardedCall> round = new ArrayList<>(1);
     private Caller caller = Caller.ANONYMOUS;
@@ -33,8 +34,8 @@ final class SharedRoute implements Route, ForwardedCall.Round {
     private long reserved;
     private boolean isClosed;
 
-    SharedRoute(ForwardBatcher batcher, ForwardedReplies room, long deadlineNs) {
-        this.room = room;
+    SharedRoute(ForwardBatcher batcher, ReadBudget budget, long deadlineNs) {
+        this.budget = budget;
         this.batcher = batcher;
         this.deadlineNs = deadlineNs;
     }
@@ -109,19 +110,20 @@ final class SharedRoute implements Route, ForwardedCall.Round {
             uncounted = due;
             return true;
         }
-        final long more = isLook || isClosed ? -1 : room.reserve(due);
-        if (more >= 0) {
-            reserved += more;
-            uncounted = 0;
+        final long counted = Math.min(due, budget.total()); // any one reply fits
+        if (isLook || isClosed || !budget.reserve(counted)) {
+            return false;
         }
-        return more >= 0;
+        reserved += counted;
+        uncounted = 0;
+        return true;
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
         if (reserved > 0) {
-            room.release(reserved);
+            budget.release(reserved);
             reserved = 0;
         }
     }

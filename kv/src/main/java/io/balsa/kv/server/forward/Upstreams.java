@@ -27,21 +27,14 @@ public final class Upstreams implements AutoCloseable {
     private static final long OVERTIME_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<HostPort, ArrayDeque<Upstream>> idle = new HashMap<>();
-    private final ForwardedReplies replies;
     private final Connector connector;
     private final UnreachablePeers unreachable =
         new UnreachablePeers("requests that this node passes on to it fail", Duration.ofSeconds(3));
     private final RareWarning silences = new RareWarning();
     private boolean closed;
 
-    /** Keeps {@code replyBytes} for long answers on their way through this node. */
-    public Upstreams(long replyBytes, Connector connector) {
+    public Upstreams(Connector connector) {
         this.connector = connector;
-        replies = new ForwardedReplies(replyBytes);
-    }
-
-    ForwardedReplies replies() {
-        return replies;
     }
 
     /** Returns an idle connection, or else a new one. The exception names peer, port and likely cause. */

@@ -12,7 +12,6 @@ import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.forward.Forwarder;
 import io.balsa.kv.server.forward.Forwarder.LastRound;
-import io.balsa.kv.server.forward.Upstreams;
 import io.balsa.kv.server.route.ConnectionReads;
 import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.kv.server.route.LevelGate;
@@ -44,14 +43,14 @@ public final class Router {
     private final KeyWaiters waiters = new KeyWaiters();
     private volatile boolean usersAreConfirmed = true;
 
-    public Router(Replica replica, KvStateMachine machine, Upstreams upstreams) {
+    public Router(Replica replica, KvStateMachine machine, Forwarder forwarder) {
         this.replica = replica;
         this.machine = machine;
         this.gate = new GrowthGate(machine);
         this.levels = new LevelGate(replica, machine);
         this.dryRuns = new ScriptRunner(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
             new ScriptThread());
-        this.forwarder = new Forwarder(replica, machine, upstreams);
+        this.forwarder = forwarder;
         machine.listen(waiters);
     }
 

@@ -28,6 +28,7 @@ import io.balsa.kv.server.pipeline.Pipeline;
 import io.balsa.kv.server.pipeline.Router;
 import io.balsa.kv.server.pipeline.SessionPool;
 import io.balsa.kv.server.route.Slot;
+import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
@@ -119,7 +120,7 @@ class FirewallsTest {
     void aRepeatAfterSilenceTakesNoneOfTheConnectionsThatOtherClientsGiveBack() throws IOException {
         final HostPort leader = HostPort.parse(path.address());
         final long timeoutNs = Duration.ofSeconds(30).toNanos();
-        try (Upstreams upstreams = new Upstreams(LARGE, Connector.PLAIN)) {
+        try (Upstreams upstreams = new Upstreams(Connector.PLAIN)) {
             final long byNs = System.nanoTime() + timeoutNs;
             final Upstream ofAnother = upstreams.borrow(0, leader, byNs, byNs);
             path.forget(false); // it brings no receipt, however often it is given back
@@ -132,7 +133,9 @@ class FirewallsTest {
                     return method.invoke(follower, arguments);
                 });
             final List<KvReply> replies = new ArrayList<>();
-            new Pipeline(new Router(busy, nodes.cluster.machines.get(1), upstreams), new SessionPool(1), timeoutNs)
+            final KvStateMachine machine = nodes.cluster.machines.get(1);
+            final Router router = new Router(busy, machine, new Forwarder(busy, machine, upstreams, LARGE));
+            new Pipeline(router, new SessionPool(1), timeoutNs)
                 .run(List.of(Slot.of(new Call.OpenSession())), (position, reply) -> replies.add(reply));
             assertInstanceOf(KvReply.Int.class, replies.getFirst());
         }

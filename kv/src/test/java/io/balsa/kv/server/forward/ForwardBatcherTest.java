@@ -2,7 +2,6 @@ package io.balsa.kv.server.forward;
 
 import static io.balsa.kv.store.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.server.route.Route;
 import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
@@ -27,7 +27,7 @@ final class ForwardBatcherTest {
     private static final Command GET = command(OpCode.GET, "k");
 
     private final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    private final ForwardedReplies room = new ForwardedReplies(ROOM);
+    private final ReadBudget room = new ReadBudget(ROOM);
     private final AtomicInteger transferred = new AtomicInteger();
     private final ForwardBatcher batcher = new ForwardBatcher(byNs -> Optional.of(new Leader()));
     private final SharedRoute round = new SharedRoute(batcher, room, deadlineNs);
@@ -93,8 +93,22 @@ final class ForwardBatcherTest {
     @Test
     void theRepliesOfWritesCountUntilTheirRoundIsClosed() {
         assertEquals(10, answeredOf64(100_000, way -> way.submit(1, 1, 0, GET)));
-        assertEquals(-1, room.reserve(100_000));
+        assertEquals(ROOM - 10 * 100_032, room.left());
         round.close();
-        assertTrue(room.reserve(ROOM) > 0);
+        assertEquals(ROOM, room.left());
+    }
+
+    @Test
+    void oneReplyFitsThoughItExceedsTheBudget() {
+        assertEquals(1, answeredOf64(2 * ROOM, way -> way.submit(1, 1, 0, GET)));
+        assertEquals(0, room.left());
+        round.close();
+        assertEquals(ROOM, room.left());
+    }
+
+    @Test
+    void shortRepliesTakeNothingOfTheBudget() {
+        assertEquals(64, answeredOf64(100, way -> way.submit(1, 1, 0, GET)));
+        assertEquals(ROOM, room.left());
     }
 }

@@ -25,16 +25,6 @@ final class ForwardedRepliesTest {
     private static final int MIB = 1 << 20;
 
     @Test
-    void whatIsLongIsBoundedAndOneAnswerAlwaysFits() {
-        final ForwardedReplies room = new ForwardedReplies(MIB);
-        assertEquals(0, room.reserve(ForwardedReplies.SMALL_BYTES));
-        assertEquals(MIB, room.reserve(16 * MIB));
-        assertEquals(-1, room.reserve(MIB / 2));
-        room.release(MIB);
-        assertEquals(MIB / 2, room.reserve(MIB / 2));
-    }
-
-    @Test
     void manyClientsReadLongValuesFromAFollower() throws Exception {
         try (FakeNodes nodes = new FakeNodes(2, Duration.ofSeconds(20));
              RespServer narrow = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
