@@ -30,13 +30,13 @@ public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
     /** A node that is silent gets this long before another one is asked, and twice as long each time after that. */
-    private static final long FIRST_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long FIRST_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(400);
     /** At most this part of a call's time, so that a short one reaches another node as well. */
     private static final int TRIES_PER_CALL = 4;
-    /** A request gets that patience again for every so many bytes: 10 Mbit/s, shared with four followers. */
-    private static final long BYTES_PER_PATIENCE = 100_000;
+    /** A request gets that timeout again for every so many bytes: 10 Mbit/s, shared with four followers. */
+    private static final long BYTES_PER_TIMEOUT = 100_000;
     private static final long FAREWELL_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long REFRESH_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long REFRESH_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long NO_SESSION = 0;
     private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
     private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
@@ -197,7 +197,7 @@ public final class ClientCalls implements AutoCloseable {
         private final long deadlineNs;
         /** From then on the search includes given addresses that no member has. */
         private final long widenNs;
-        private long patienceNs;
+        private long attemptTimeoutNs;
         private long pauseNs = FIRST_PAUSE_NS;
         /** Whether the reply is no answer, and no attempt was executed. */
         boolean sessionIsGone;
@@ -206,8 +206,8 @@ public final class ClientCalls implements AutoCloseable {
             super(route, hasEffect);
             this.words = words;
             this.deadlineNs = deadlineNs;
-            this.patienceNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, FIRST_PATIENCE_NS);
-            this.widenNs = System.nanoTime() + 2 * patienceNs;
+            this.attemptTimeoutNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, FIRST_TIMEOUT_NS);
+            this.widenNs = System.nanoTime() + 2 * attemptTimeoutNs;
         }
 
         /** A write whose answer the deadline cuts off may have been executed, so it needs time to spare. */
@@ -221,7 +221,7 @@ public final class ClientCalls implements AutoCloseable {
         @Override
         KvReply ask(HostPort address) throws IOException {
             if (connection == null) {
-                final long answerByNs = Math.min(deadlineNs, System.nanoTime() + patienceNs);
+                final long answerByNs = Math.min(deadlineNs, System.nanoTime() + attemptTimeoutNs);
                 connection = needsLeader ? connector.openAtLeader(address, answerByNs, deadlineNs)
                     : connector.open(address, answerByNs, deadlineNs);
             }
@@ -237,7 +237,7 @@ public final class ClientCalls implements AutoCloseable {
         @Override
         String onSilence(HostPort address, IOException failure) {
             if (failure instanceof SocketTimeoutException) {
-                patienceNs *= 2; // the whole group may be slow, and early repetitions make it slower
+                attemptTimeoutNs *= 2; // the whole group may be slow, and early repetitions make it slower
             }
             deadEnd = address;
             tryAnother();
@@ -262,10 +262,10 @@ public final class ClientCalls implements AutoCloseable {
             for (final byte[] word : words) {
                 bytes += word.length;
             }
-            if (bytes >= BYTES_PER_PATIENCE) {
-                connection.requestReceipt(startNs + patienceNs);
+            if (bytes >= BYTES_PER_TIMEOUT) {
+                connection.requestReceipt(startNs + attemptTimeoutNs);
             }
-            return patienceNs * (1 + bytes / BYTES_PER_PATIENCE);
+            return attemptTimeoutNs * (1 + bytes / BYTES_PER_TIMEOUT);
         }
 
         @Override
@@ -279,7 +279,7 @@ public final class ClientCalls implements AutoCloseable {
             if (route.nodes.isDue(served, nowNs)) {
                 try {
                     route.nodes.refresh(connection, address, served, nowNs,
-                        Math.min(deadlineNs, nowNs + REFRESH_PATIENCE_NS));
+                        Math.min(deadlineNs, nowNs + REFRESH_TIMEOUT_NS));
                 } catch (IOException e) {
                     disconnect(); // the call has its reply all the same
                 }

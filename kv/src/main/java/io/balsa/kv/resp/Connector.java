@@ -57,8 +57,8 @@ public record Connector(Optional<TlsContext> tls, Login login) {
 
     private RespConnection open(HostPort address, long answerByNs, long loginByNs, boolean wantsLeader)
         throws IOException {
-        final long patienceNs = answerByNs - System.nanoTime();
-        final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + patienceNs);
+        final long timeoutNs = answerByNs - System.nanoTime();
+        final LongSupplier nextAnswerByNs = () -> Math.min(loginByNs, System.nanoTime() + timeoutNs);
         try {
             final RespConnection connection = new RespConnection(address, tls, answerByNs);
             try {

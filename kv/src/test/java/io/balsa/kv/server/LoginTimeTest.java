@@ -44,7 +44,7 @@ class LoginTimeTest {
 
     @Test
     void aDistantNodeIsNotTakenForASilentOne() throws Exception {
-        final Duration patience = Duration.ofSeconds(2);
+        final Duration timeout = Duration.ofSeconds(2);
         final Duration roundTrip = Duration.ofMillis(700);
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             final FutureTask<Void> distant = new FutureTask<>(() -> {
@@ -59,7 +59,7 @@ class LoginTimeTest {
             });
             Thread.startVirtualThread(distant);
             try (RespConnection connection = GuardedNodes.keyed(CHEAP).connector().open(
-                new HostPort("127.0.0.1", port.getLocalPort()), System.nanoTime() + patience.toNanos(),
+                new HostPort("127.0.0.1", port.getLocalPort()), System.nanoTime() + timeout.toNanos(),
                 System.nanoTime() + TIMEOUT.toNanos())) {
                 assertTrue(connection.canActFor(Caller.KEY_HOLDER));
             }

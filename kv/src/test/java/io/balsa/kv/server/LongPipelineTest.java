@@ -72,9 +72,9 @@ class LongPipelineTest {
         }
     }
 
-    private RespServer start(Duration patience, long budget) {
+    private RespServer start(Duration timeout, long budget) {
         return RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)), cluster.member(0),
-            cluster.machines.getFirst(), new RespServer.Settings(patience, 4, budget));
+            cluster.machines.getFirst(), new RespServer.Settings(timeout, 4, budget));
     }
 
     private static void send(RespSocket client) throws IOException {

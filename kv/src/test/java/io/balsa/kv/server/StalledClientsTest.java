@@ -222,9 +222,9 @@ final class StalledClientsTest {
         return ("MGET" + " k".repeat(10)).split(" ", -1);
     }
 
-    private RespServer start(int member, Duration patience) {
+    private RespServer start(int member, Duration timeout) {
         final RespServer server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
-            cluster.member(member), cluster.machines.get(member), new RespServer.Settings(patience, 16, BUDGET));
+            cluster.member(member), cluster.machines.get(member), new RespServer.Settings(timeout, 16, BUDGET));
         cluster.advertise(member, "127.0.0.1:" + server.port());
         opened.add(server);
         return server;

@@ -15,20 +15,20 @@ public record ClientPaths(Optional<TlsContext> tls, LeaderPath leader, FollowerH
         return certificateFault(now).map(fault -> "the certificate has expired or is not valid yet")
             .or(() -> leader.fault().filter(LeaderPath.Fault::lasts)
                 .map(fault -> "cannot reach the leader's port for clients"))
-            .or(this::untriedWay);
+            .or(this::untriedPath);
     }
 
     /** Returns all that is known, for the status of node {@code self}. */
     public List<Hindrance> hindrances(int self, Instant now) {
         final List<Hindrance> all = new ArrayList<>();
         certificateFault(now).ifPresent(fault -> all.add(new Hindrance(self, "has no valid certificate: " + fault)));
-        leader.fault().map(fault -> "cannot pass requests on: " + fault.why()).or(this::untriedWay)
+        leader.fault().map(fault -> "cannot pass requests on: " + fault.why()).or(this::untriedPath)
             .ifPresent(why -> all.add(new Hindrance(self, why)));
         followers.outOfReach().forEach((id, why) -> all.add(new Hindrance(id, "takes no clients: " + why)));
         return all;
     }
 
-    private Optional<String> untriedWay() {
+    private Optional<String> untriedPath() {
         return leader.isUnproven() ? Optional.of("has not reached the leader's port for clients yet")
             : Optional.empty();
     }

@@ -14,7 +14,7 @@ import io.balsa.raft.Leadership;
 
 /** Tries the way on which a follower passes requests on, so that a fault shows before a client meets it. */
 public final class LeaderPath {
-    private static final long SOUND_FOR_NS = Duration.ofSeconds(5).toNanos();
+    private static final long PROBE_INTERVAL_NS = Duration.ofSeconds(5).toNanos();
     private static final long TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
     private static final Duration LEAST_GRACE = Duration.ofSeconds(5);
 
@@ -71,7 +71,7 @@ public final class LeaderPath {
         }
         final Optional<HostPort> address = Forwarder.leaderAddress(known);
         if (address.isPresent() && last.filter(probe -> probe.address.equals(address.get()) && probe.fault.isEmpty()
-            && nowNs - probe.atNs < SOUND_FOR_NS).isEmpty()) {
+            && nowNs - probe.atNs < PROBE_INTERVAL_NS).isEmpty()) {
             last = Optional.of(new Probe(address.get(), nowNs, attempt(known.leaderId(), address.get(), nowNs)));
         }
     }

@@ -49,7 +49,7 @@ final class RemoteRoute implements Route {
     /** The session of the last command of this round that the log gets; 0 before the first. */
     private long lastClient;
     /** Why the connection broke, in brackets; or empty. */
-    private String trouble = "";
+    private String breakCause = "";
     /** Whether nothing had come by {@link #silentUntilNs}, so that waiting up to the same moment again is idle. */
     private boolean silent;
     private long silentUntilNs;
@@ -209,13 +209,13 @@ final class RemoteRoute implements Route {
 
     private void breakOff(IOException failure) {
         broken = true;
-        trouble = " (" + failure.getMessage() + ")";
-        if (!lacksRoom && upstream.provesDeath(System.nanoTime())) {
+        breakCause = " (" + failure.getMessage() + ")";
+        if (!lacksRoom && upstream.provesDeadConnection(System.nanoTime())) {
             upstreams.fellSilent(leader, address, failure);
         }
     }
 
-    private static Result understood(KvReply reply) {
+    private static Result resultOf(KvReply reply) {
         if (!(reply instanceof KvReply.Failure failure)) {
             return new Result.Answered(reply);
         }
@@ -252,8 +252,8 @@ final class RemoteRoute implements Route {
             do { // the replies to attempts that nobody waited for come first
                 reply = receive(deadlineNs);
             } while (reply != null && received < position);
-            return reply == null ? new Result.Lost("the leader at " + address + " did not answer" + trouble)
-                : understood(isPacked ? PackedReply.unpack(reply) : reply);
+            return reply == null ? new Result.Lost("the leader at " + address + " did not answer" + breakCause)
+                : resultOf(isPacked ? PackedReply.unpack(reply) : reply);
         }
     }
 }

@@ -64,7 +64,7 @@ public final class Upstream {
     }
 
     /** Tells whether a failure now shows a dead connection. Without a receipt, silence may be a slow commit. */
-    boolean provesDeath(long nowNs) {
+    boolean provesDeadConnection(long nowNs) {
         return isOverdue(nowNs) && (hasReceipt || probing);
     }
 

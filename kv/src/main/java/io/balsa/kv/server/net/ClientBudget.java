@@ -39,7 +39,7 @@ public final class ClientBudget {
 
     private final long total;
     private final long ceiling;
-    private final long patienceNs;
+    private final long timeoutNs;
     private final LongSupplier clockNs;
     private final Set<Account> holding = new HashSet<>();
     private final Semaphore turn = new Semaphore(1, true);
@@ -53,11 +53,11 @@ public final class ClientBudget {
     private long evicted;
     private volatile long turnEndedNs;
 
-    /** Makes a budget in which a connection waits for memory until nobody has got any for {@code patienceNs}. */
-    public ClientBudget(long total, long patienceNs, LongSupplier clockNs) {
+    /** Makes a budget in which a connection waits for memory until nobody has got any for {@code timeoutNs}. */
+    public ClientBudget(long total, long timeoutNs, LongSupplier clockNs) {
         this.total = total;
         this.ceiling = total + total / 4 * 3;
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
         this.clockNs = clockNs;
         turnEndedNs = clockNs.getAsLong();
     }
@@ -216,7 +216,7 @@ public final class ClientBudget {
         /** Waits behind those that came before, and tells whether the turn has come; {@link #endTurn} ends it. */
         public boolean awaitTurn() {
             try {
-                turn.acquire(); // each turn ends within the patience
+                turn.acquire(); // each turn ends within the timeout
                 return true;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -226,7 +226,7 @@ public final class ClientBudget {
 
         /** Waits in its turn until the memory for a reply is reserved, and tells whether it is. */
         public boolean await(long bytes, long sinceNs) {
-            final long untilNs = (turnEndedNs - sinceNs > 0 ? turnEndedNs : sinceNs) + patienceNs;
+            final long untilNs = (turnEndedNs - sinceNs > 0 ? turnEndedNs : sinceNs) + timeoutNs;
             while (!reserveReply(bytes, true)) {
                 if (isClosed() || clockNs.getAsLong() - untilNs >= 0 || Thread.currentThread().isInterrupted()) {
                     return false;
@@ -236,7 +236,7 @@ public final class ClientBudget {
             return true;
         }
 
-        /** Lets the next one go on. If this one was served, the patience of all begins anew. */
+        /** Lets the next one go on. If this one was served, the timeout of all begins anew. */
         public void endTurn(boolean wasServed) {
             if (wasServed) {
                 turnEndedNs = clockNs.getAsLong();

@@ -36,7 +36,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private final SocketChannel channel;
     private final SocketLoop loop;
     private final ReadAhead ahead;
-    private final long patienceNs;
+    private final long timeoutNs;
     private boolean readsAhead;
     /** Whether the requests behind a blocked one have used up the budget, and since when. */
     private boolean backedUp;
@@ -54,10 +54,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     /** Waits for the socket, on a thread of its own. */
     private volatile Thread waiter;
 
-    /** Gives a client {@code patienceNs} to read replies before it loses the requests that exceed the budget. */
-    public ClientSocket(SocketChannel channel, SocketLoop loop, ClientBudget pipelines, long patienceNs) {
+    /** Gives a client {@code timeoutNs} to read replies before it loses the requests that exceed the budget. */
+    public ClientSocket(SocketChannel channel, SocketLoop loop, ClientBudget pipelines, long timeoutNs) {
         this.ahead = new ReadAhead(pipelines.open(this));
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
         this.channel = channel;
         this.loop = loop;
     }
@@ -81,9 +81,9 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         onStall = action;
     }
 
-    /** Notes that the next step is the client's. One that merely sends nothing has the whole patience. */
+    /** Notes that the next step is the client's. One that merely sends nothing has the whole timeout. */
     public void awaitsClient(long sinceNs) {
-        stalledAtNs = sinceNs + Math.max(0, patienceNs - ClientBudget.STALL_NS);
+        stalledAtNs = sinceNs + Math.max(0, timeoutNs - ClientBudget.STALL_NS);
     }
 
     /** Notes that the next step is the node's. */
@@ -186,7 +186,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
             } else if (!backedUp) {
                 backedUp = true;
                 backedUpNs = System.nanoTime();
-            } else if (System.nanoTime() - backedUpNs >= patienceNs) {
+            } else if (System.nanoTime() - backedUpNs >= timeoutNs) {
                 ahead.overflow();
             }
             return ahead.hasEnded() || !channel.isOpen();
@@ -275,7 +275,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
                     stalledAtNs = progressNs;
                 }
                 awaitRoom(progressNs);
-                if (ahead.received() != before && System.nanoTime() - progressNs < patienceNs) {
+                if (ahead.received() != before && System.nanoTime() - progressNs < timeoutNs) {
                     stalledAtNs = System.nanoTime(); // it still sends its pipeline
                 }
             }
@@ -295,8 +295,8 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
             if (ahead.received() == before) {
                 await(SelectionKey.OP_WRITE | SelectionKey.OP_READ, lookNs);
             }
-        } else if (unreadNs < patienceNs) {
-            await(SelectionKey.OP_WRITE, nowNs + Math.min(lookNs - nowNs, patienceNs - unreadNs));
+        } else if (unreadNs < timeoutNs) {
+            await(SelectionKey.OP_WRITE, nowNs + Math.min(lookNs - nowNs, timeoutNs - unreadNs));
         } else {
             ahead.overflow();
         }

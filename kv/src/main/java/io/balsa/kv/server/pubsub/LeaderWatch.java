@@ -29,19 +29,19 @@ public final class LeaderWatch implements ReadCompletion {
     private final HostPort self;
     private final Channels channels;
     private final Supplier<Users> users;
-    private final long patienceNs;
+    private final long timeoutNs;
     private boolean running;
     /** When this node last had a leader. */
     private volatile long ledAtNs;
     private volatile boolean probing;
 
-    /** Gives this node {@code patienceNs} to find a leader before its subscribers have to try another node. */
-    public LeaderWatch(Replica replica, HostPort self, Channels channels, Supplier<Users> users, long patienceNs) {
+    /** Gives this node {@code timeoutNs} to find a leader before its subscribers have to try another node. */
+    public LeaderWatch(Replica replica, HostPort self, Channels channels, Supplier<Users> users, long timeoutNs) {
         this.replica = replica;
         this.self = self;
         this.channels = channels;
         this.users = users;
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     /** Makes sure that every change from now on is published. Called after a subscriber was added; may wait. */
@@ -83,7 +83,7 @@ public final class LeaderWatch implements ReadCompletion {
                     "master " + Sentinel.MASTER_NAME + words(announced.orElseThrow()));
                 before = now;
             }
-            if (System.nanoTime() - ledAtNs > patienceNs) {
+            if (System.nanoTime() - ledAtNs > timeoutNs) {
                 channels.endReadersOfLog("this node has no leader");
             }
             channels.subscribers().forEach(subscriber -> subscriber.checkRights(users.get()));

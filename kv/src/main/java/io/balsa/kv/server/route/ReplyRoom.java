@@ -17,7 +17,7 @@ import io.balsa.kv.server.route.Route.Result;
  * leader before it is received. Each waits where there is none. What comes beyond that overdraws the budget.
  */
 public final class ReplyRoom {
-    private static final long FIRST_WISH_BYTES = 256 << 10;
+    private static final long FIRST_RESERVED_BYTES = 256 << 10;
     /** Each failed attempt asks for so many times what it had, which bounds the work that is done in vain. */
     private static final int GROWTH = 4;
     /** A reply of up to this part of the budget need not wait behind longer ones. */
@@ -71,11 +71,11 @@ public final class ReplyRoom {
         hasTurn = account.awaitTurn();
         try {
             while (hasTurn && result == null) {
-                final long wish = counted(Math.max(FIRST_WISH_BYTES, asked));
-                if (!account.await(wish, sinceNs)) {
+                final long wanted = counted(Math.max(FIRST_RESERVED_BYTES, asked));
+                if (!account.await(wanted, sinceNs)) {
                     break;
                 }
-                held = wish;
+                held = wanted;
                 result = attempt(read);
             }
         } finally {
