@@ -15,7 +15,7 @@
  * copies while readers still see the old one. Its allowance is a tenth of {@code maxmemory} plus a third of what the
  * state leaves unused, and at least 3 MiB. With the default heap that is 16 MiB in a full store and 69 MiB in an empty
  * one. A request that needs more is undone. The replies that sessions keep for retries share half of one allowance. The
- * leader's forecast has one allowance; beyond it, scripts wait for the commit.
+ * leader's speculative state has one allowance; beyond it, scripts wait for the commit.
  *
  * <p>{@code FLUSHALL}, {@code LTRIM}, {@code XTRIM} and a {@code DEL} of a few keys copy next to nothing, so a full
  * store can always be emptied. Each key past the 16th of a request counts 40 to some hundred bytes. Sessions lose long

@@ -84,7 +84,7 @@ public final class RespServer implements AutoCloseable {
      * @param requestDeadline how long a request may look for a leader that answers it
      * @param maxConnections  one more takes the place of an idle one, or is answered with an error and closed
      * @param readBudget      bytes of large commands and replies that wait, of all connections together, and as
-     *                        many of long answers that couriers bring unexpectedly; twice as many, outside the heap, of
+     *                        many of long answers that come on shared routes; twice as many, outside the heap, of
      *                        pipelines whose clients do not read yet; a quarter of messages that wait for subscribers
      */
     public record Settings(Duration requestDeadline, int maxConnections, long readBudget) {

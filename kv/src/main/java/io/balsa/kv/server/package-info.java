@@ -5,7 +5,10 @@
  * the ones listed before it, and {@code Replica}, {@code Protection} and {@code StatusText}.
  * <pre>
  * net         sockets, TLS and the threads that serve them
- * route       brings requests to the node that can answer them, exactly once and in order
+ * route       the route of a call, the route to this member, and the limits of level and memory
+ * forward     the routes from a follower to the leader
+ * script      runs scripts at the leader; does not use forward
+ * pipeline    chooses routes and retries, so that requests take effect exactly once and in order
  * access      logins, users and rights
  * admin       members, snapshots, Sentinel and WAIT
  * pubsub      channels and their subscribers
@@ -22,7 +25,7 @@
  * <tr><td>the store's requests that wait: retries, long forwarded requests, blocking commands, handshakes, slow clients
  * <td>virtual <td>thousands may wait at once
  * <tr><td>the leader's scripts <td>one virtual thread, while scripts come <td>each builds on the one before
- * <tr><td>a follower's couriers to the leader <td>platform, and virtual beyond 16 <td>few carry the short requests of
+ * <tr><td>a follower's senders to the leader <td>platform, and virtual beyond 16 <td>few carry the short requests of
  * all clients
  * <tr><td>the store's long computations, such as password hashes <td>platform <td>they would keep a carrier
  * </table>

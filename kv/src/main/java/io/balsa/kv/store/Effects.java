@@ -31,7 +31,7 @@ import io.balsa.raft.spi.Levels;
  *                      expiry of others, or a script would never get through a store in which keys expire all the time
  * @param time          that the script has read and the writes are executed at, or {@link #ANY}: that of the entry
  * @param latest        the cluster time after which {@code time} is too old, or a listed key has expired
- * @param dateAhead     the {@link Moment#dateAhead} of the trial; absent while the store has no date
+ * @param dateAhead     the {@link Moment#dateAhead} of the run; absent while the store has no date
  * @param predicted     keys that entries under way had changed, and that must hold the value that the script saw;
  *                      none below {@link Levels#PIPELINED_SCRIPTS}
  */
@@ -43,7 +43,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         "the keys that the script or command reads kept changing; not executed. Send it again");
     static final long ANY = 0;
 
-    /** Tells whether the trial would read the same of this view. */
+    /** Tells whether the run would read the same of this view. */
     boolean holdAt(KvView view) {
         if (view.moment().hasDate() && !holdAtDate(view.moment().date())) {
             return false;
@@ -68,10 +68,10 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
             : view.at(new Moment(time, dateAhead.isPresent() ? time + dateAhead.getAsLong() : 0));
     }
 
-    /** Executes the writes as the entry at {@code index}. The draft stands at the moment of the trial. */
+    /** Executes the writes as the entry at {@code index}. The draft stands at the moment of the run. */
     Draft executeOn(KvView view, long index) {
         final Draft draft = new Draft(asTried(view), index, index);
-        // The trial's time may be older than the request, and the lifetimes that it began must count from this entry.
+        // The run's time may be older than the request, and the lifetimes that it began must count from this entry.
         final long lateMs = view.moment().hasDate() ? view.now() - draft.view().now() : 0;
         if (lateMs > 0) {
             draft.noteLifetimes();

@@ -4,14 +4,14 @@ import io.balsa.kv.command.Keyspace;
 import io.balsa.kv.data.Digest;
 
 /**
- * Describes what a trial found in a key that an entry under way changes. Such a key has no revision yet, since the
- * revision is the index that the entry will get.
+ * Describes what a {@link ScriptRun} found in a key that an entry under way changes. Such a key has no revision yet,
+ * since the revision is the index that the entry will get.
  *
  * @param expiry that of the key, or {@link #SOME_EXPIRY}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record KeyContent(byte[] key, long digest, long expiry) {
-    /** Stands for an expiry that the trial has not read. A lifetime counts from its entry, and so is not known yet. */
+    /** Stands for an expiry that the run has not read. A lifetime counts from its entry, and so is not known yet. */
     static final long SOME_EXPIRY = 0;
 
     static KeyContent of(byte[] key, Item item, boolean withExpiry) {

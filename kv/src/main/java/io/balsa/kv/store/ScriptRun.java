@@ -30,7 +30,7 @@ public final class ScriptRun extends Execution {
         + Levels.STREAMS + "; run 'balsa member upgrade' when all nodes are up and run this program");
 
     /**
-     * Bounds one trial.
+     * Bounds one run.
      *
      * @param room   by how many bytes the state may grow
      * @param level  the highest that the group has committed
@@ -39,7 +39,7 @@ public final class ScriptRun extends Execution {
     public record Bounds(long room, int level, BooleanSupplier isLate) {
     }
 
-    /** Ends a trial whose writes do not fit the heap. */
+    /** Ends a run whose writes do not fit the heap. */
     public static final class NoRoomException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -48,7 +48,7 @@ public final class ScriptRun extends Execution {
         }
     }
 
-    /** Ends a trial that meets a command above the group's level. */
+    /** Ends a run that meets a command above the group's level. */
     public static final class LevelException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -63,7 +63,9 @@ public final class ScriptRun extends Execution {
         }
     }
 
-    /** Ends a trial whose entry could not name what it has read of a forecast. It can be repeated after a commit. */
+    /**
+     * Ends a run whose entry could not name what it has read of a speculative state. It can be repeated after a commit.
+     */
     public static final class TooEarlyException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -91,12 +93,12 @@ public final class ScriptRun extends Execution {
     /** Whether the entry will do what the draft shows, if it holds. */
     private boolean draftPredicts;
 
-    /** Prepares one trial; {@code scripts} executes EVAL and its relatives. */
+    /** Prepares one run; {@code scripts} executes EVAL and its relatives. */
     public ScriptRun(KvView view, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
         this(SpeculativeState.of(view), scripts, bounds, seed);
     }
 
-    /** Prepares a trial behind the entries that are under way. */
+    /** Prepares a run on the state that the uncommitted entries will produce. */
     public ScriptRun(SpeculativeState state, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds,
                      long seed) {
         this(state, new TracedDraft(state, seed), scripts, bounds);
@@ -170,12 +172,12 @@ public final class ScriptRun extends Execution {
         return predicted;
     }
 
-    /** Returns the trial's forecast with its effects as the next entry, mostly without executing them again. */
+    /** Returns the speculative state with its effects as the next entry, mostly without executing them again. */
     public SpeculativeState stateAfter(Command effects) {
         return draftPredicts ? state.with(draft, effects) : state.after(effects);
     }
 
-    /** Returns the most bytes that the state had grown by during the trial. */
+    /** Returns the most bytes that the state had grown by during the run. */
     public long growth() {
         return growth;
     }

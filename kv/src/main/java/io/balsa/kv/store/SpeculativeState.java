@@ -15,7 +15,7 @@ import io.balsa.kv.wire.OpCode;
  * @param keptBytes an estimate of what it keeps alive beside the state: its own copies, and the values they replace
  */
 public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
-    /** Returns the forecast with no entry under way. */
+    /** Returns the state with no entry under way. */
     public static SpeculativeState of(KvView applied) {
         return new SpeculativeState(applied, applied, 0);
     }
@@ -25,7 +25,7 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         return moment.equals(view.moment()) ? this : new SpeculativeState(applied, view.at(moment), keptBytes);
     }
 
-    /** Returns the forecast with one more entry, as a member would execute it now. */
+    /** Returns the state after one more entry, as a member would execute it now. */
     public SpeculativeState after(Command command) {
         if (command.isRead()) {
             return this;
@@ -43,7 +43,7 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         return with(draft, command);
     }
 
-    /** Tells whether the effects of a trial would hold as the next entry. */
+    /** Tells whether the effects of a run would hold as the next entry. */
     public boolean admits(Command effects) {
         return decoded(effects).holdAt(view);
     }
@@ -80,7 +80,7 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         return item == null ? 0 : item.heapBytes(key);
     }
 
-    /** Misses a key that came and went, which makes the forecast wrong and no more. */
+    /** Misses a key that came and went, which makes the prediction wrong, but is safe. */
     private boolean areUntouched(List<KeyRevision> watched) {
         return watched.stream().allMatch(watch -> view.revision(watch.key()) <= watch.revision());
     }

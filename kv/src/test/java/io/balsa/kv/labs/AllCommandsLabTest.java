@@ -128,7 +128,7 @@ class AllCommandsLabTest {
             finished++;
         }
 
-        /** SPOP and XADD with * depend on the time, and the time that a trial reads may be behind that of its entry. */
+        /** SPOP and XADD with * depend on the time, and the time that a run reads may be behind that of its entry. */
         private List<String> draw() {
             return Stream.generate(source::next).filter(words -> timed
                 ? !CommandTable.find(words.getFirst()).has(AMPLIFIES) : !words.getFirst().equals("SPOP")

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Has the leader's real trials run contended scripts beside plain writes, transactions and expiries, alone and in
+ * Has the leader's real runner execute contended scripts beside plain writes, transactions and expiries, alone and in
  * pipelines, while leaders crash or are cut off and requests are lost and repeated. The history must be linearizable.
  * {@code -Dseeds=N} sets the soak's length.
  */

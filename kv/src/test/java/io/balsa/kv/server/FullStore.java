@@ -323,7 +323,10 @@ final class FullStore {
         }
     }
 
-    /** Replies, the forecast of scripts and a snapshot each keep versions of a string that the state has replaced. */
+    /**
+     * Replies, the speculative state of scripts and a snapshot each keep versions of a string that the state has
+     * replaced.
+     */
     private void holdOldVersions() throws Exception {
         final List<List<String>> commands = new ArrayList<>();
         assertEquals(":1", client.ask(List.of("DEL", HUGE))); // room for the appends

@@ -31,7 +31,7 @@ import io.balsa.raft.spi.GuardedLogger;
  * One client's connection: reads what has come, has it answered in order, and again. It reads on only when all it read
  * before is answered and written, so the requests of a client that does not take its replies have to wait.
  *
- * <p>The loop's thread does this while it waits for the replica in this process or for the couriers. A virtual thread
+ * <p>The loop's thread does this while it waits for the replica in this process or for a shared route. A virtual thread
  * does the rest of a batch that needs more, and then leaves the connection to the loop.
  */
 public final class ClientConnection implements Client, SocketLoop.Handler {

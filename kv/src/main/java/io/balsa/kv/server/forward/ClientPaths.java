@@ -8,9 +8,9 @@ import java.util.Optional;
 import io.balsa.admin.Hindrance;
 import io.balsa.kv.resp.TlsContext;
 
-/** Tells what this node knows to be in the way of clients: to itself, on to the leader, and to its followers. */
+/** Reports what keeps clients from this member, from its leader, or from its followers. */
 public record ClientPaths(Optional<TlsContext> tls, LeaderPath leader, FollowerHeaps followers) {
-    /** Says why this node should be sent no clients. Anybody may read it, so it names no address and no file. */
+    /** Says why this member should be sent no clients. Anybody may read it, so it names no address and no file. */
     public Optional<String> unreadiness(Instant now) {
         return certificateFault(now).map(fault -> "the certificate has expired or is not valid yet")
             .or(() -> leader.fault().filter(LeaderPath.Fault::lasts)
@@ -18,7 +18,7 @@ public record ClientPaths(Optional<TlsContext> tls, LeaderPath leader, FollowerH
             .or(this::untriedPath);
     }
 
-    /** Returns all that is known, for the status of node {@code self}. */
+    /** Returns all that is known, for the status of member {@code self}. */
     public List<Hindrance> hindrances(int self, Instant now) {
         final List<Hindrance> all = new ArrayList<>();
         certificateFault(now).ifPresent(fault -> all.add(new Hindrance(self, "has no valid certificate: " + fault)));

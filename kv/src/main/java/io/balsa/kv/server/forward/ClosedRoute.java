@@ -6,7 +6,7 @@ import io.balsa.kv.server.route.Route;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 
-/** Refuses the calls for a leader that cannot be reached. They may be tried again, since another node may lead soon. */
+/** Refuses the calls for a leader that cannot be reached. They may be retried, since another member may lead soon. */
 record ClosedRoute(String why) implements Route {
     @Override
     public void actFor(Caller caller) {

@@ -27,7 +27,7 @@ public final class FollowerHeaps {
     private final Replica replica;
     private final GrowthGate gate;
     private final Connector connector;
-    /** What each member said last: one that is away will come back. */
+    /** The last limit of each member. It is kept while the member is down, since it may return. */
     private final Map<Integer, Long> limits = new HashMap<>();
     private final Map<Integer, String> failures = new ConcurrentHashMap<>();
     private final UnreachablePeers unreachable = new UnreachablePeers(
@@ -40,9 +40,9 @@ public final class FollowerHeaps {
     }
 
     /**
-     * Asks all once, if this node leads.
+     * Asks each follower once, if this member leads.
      *
-     * @return whether it leads and all that it hears have answered
+     * @return whether it leads and all connected followers have answered
      */
     public boolean ask() {
         if (!replica.leadership().leads()) {

@@ -13,36 +13,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 import io.balsa.kv.resp.Call;
-import io.balsa.kv.server.pipeline.Pipeline;
 import io.balsa.kv.server.route.Route;
 import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.store.Caller;
 
 /**
- * Takes the short rounds of many clients to the leader together. A courier sends all that wait over one connection, in
- * one write, and hands out the answers; what comes meanwhile goes with another courier or with the next trip.
+ * Sends the short rounds of many clients to the leader together. A sender thread writes all waiting rounds to one
+ * connection, as one shared batch, and hands out the answers. Rounds that come meanwhile go with the next shared batch.
  *
- * <p>Each call keeps its client's session and number, and a trip serves one user. Reads travel apart from writes, so
- * they wait for no commit. A courier repeats nothing: the client's {@link Pipeline} does, on a connection of its own.
- * For any thread.
+ * <p>Each call keeps its client's session and number, and a shared batch serves one user. Reads are sent apart from
+ * writes, so they wait for no commit. Retries are left to the client's pipeline, on a connection of its own. For any
+ * thread.
  */
 final class ForwardBatcher {
-    /** Of one kind. More would shorten the wait for a trip, and make the trips smaller and dearer. */
+    /** Senders for one kind of round. More would shorten the wait, but send smaller batches at a higher cost. */
     private static final int USUAL_SENDERS = 2;
-    /** So many where trips are slow, as to a distant leader; the further ones leave some time apart. */
+    /** The limit where the leader answers slowly. The additional senders start {@link #APART_NS} apart. */
     private static final int MOST_SENDERS = 8;
     private static final long APART_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int PLATFORM_THREADS = 16;
     private static final long IDLE_THREAD_SECONDS = 2;
     private static final int BATCH_CALLS = 256;
-    /** After so many bytes of dropped replies, the looks that are left are quicker on connections of their own. */
+    /** After so many bytes of dropped replies, the remaining reads are quicker on connections of their own. */
     private static final int MOST_DROPPED_BYTES = 256 << 10;
 
-    /** Says which rounds may travel together. */
+    /** Says which rounds may be sent together. */
     private record Kind(Caller caller, boolean onlyReads) {
     }
 
-    /** Holds the rounds of one kind that wait, and counts its couriers. */
+    /** Holds the rounds of one kind that wait, and counts their senders. */
     private static final class RoundQueue {
         private final ArrayDeque<List<ForwardedCall>> rounds = new ArrayDeque<>();
         private int senders;
@@ -61,15 +60,15 @@ final class ForwardBatcher {
         (sender, full) -> Thread.ofVirtual().name("resp-forward").start(sender));
     private final Map<Kind, RoundQueue> queues = new HashMap<>();
     private volatile boolean hasNewRounds;
-    /** The latest of the clients' deadlines; each of them minds its own. */
+    /** The latest of the clients' deadlines. Each client enforces its own. */
     private volatile long deadlineNs;
 
-    /** Makes the couriers of a node; {@code leader} opens the way to another node that leads, by a deadline. */
+    /** Makes the batcher; {@code leader} opens a route to the leader by a deadline. */
     ForwardBatcher(LongFunction<Optional<Route>> leader) {
         this.leader = leader;
     }
 
-    /** Takes a round, whose looks follow its writes. It leaves at the next {@link #dispatch}. */
+    /** Takes a round, whose reads follow its writes. It is sent at the next {@link #dispatch}. */
     synchronized void add(Caller caller, List<ForwardedCall> round, long roundDeadlineNs) {
         final Kind kind = new Kind(caller, round.getFirst().call instanceof Call.Look);
         queues.computeIfAbsent(kind, absent -> new RoundQueue()).rounds.add(round);
@@ -77,7 +76,7 @@ final class ForwardBatcher {
         hasNewRounds = true;
     }
 
-    /** Sends what waits, as far as couriers are free. Does not wait. */
+    /** Sends what waits, as far as senders are free. Does not wait. */
     void dispatch() {
         if (hasNewRounds) {
             startSenders();
@@ -95,7 +94,7 @@ final class ForwardBatcher {
         });
     }
 
-    /** Puts all looks last: the leader would send a look that precedes a write through its log. */
+    /** Takes waiting rounds, with their reads last: the leader logs a read that precedes a write. */
     private static List<ForwardedCall> takeBatch(RoundQueue queue) {
         final List<ForwardedCall> batch = new ArrayList<>();
         final List<ForwardedCall> looks = new ArrayList<>();

@@ -8,14 +8,14 @@ import io.balsa.kv.server.route.Route;
 import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
 
-/** Holds one call that the {@link ForwardBatcher} take to the leader. A look has no session numbers. */
+/** Holds one call that the {@link ForwardBatcher} sends to the leader. A read has no session numbers. */
 final class ForwardedCall extends ReplicaCall {
     private static final Result UNSENT = Route.Unsent.OVERLOADED.await(0);
     private static final Result DROPPED = new Result.Lost("this node had no room for the reply");
 
     /** Counts the replies of one round. */
     interface Round {
-        /** Counts a reply that has come, or returns false where it must be dropped. For a courier. */
+        /** Counts a reply that has come, or returns false where it must be dropped. For a sender thread. */
         boolean keep(long bytes, boolean isLook);
     }
 
@@ -24,7 +24,7 @@ final class ForwardedCall extends ReplicaCall {
     private final long client;
     private final long sequence;
     private final long acknowledged;
-    /** Set by the courier that sends it, or by a caller that gives up first. */
+    /** Set by the thread that sends it, or by a caller that gives up first. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
 
     ForwardedCall(Round round, Call call, long client, long sequence, long acknowledged) {

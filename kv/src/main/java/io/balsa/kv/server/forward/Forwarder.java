@@ -19,7 +19,7 @@ import io.balsa.raft.spi.Levels;
 
 /** Opens routes to a leader in another process, for one connection or shared by many. For any thread. */
 public final class Forwarder {
-    /** A machine that is gone refuses no connection: somebody else may lead while it is waited for. */
+    /** Short, since a machine that is gone never answers, and another member may lead by then. */
     private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** Says how the last round of a batch ended. */
@@ -48,7 +48,7 @@ public final class Forwarder {
             new ForwardBatcher(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
     }
 
-    /** Returns where clients reach the leader, if that is another node. */
+    /** Returns where clients reach the leader, if that is another member. */
     public static Optional<HostPort> leaderAddress(Leadership known) {
         return known.leads() || known.address().isEmpty() ? Optional.empty()
             : Optional.of(HostPort.parse(known.address()));

@@ -12,7 +12,7 @@ import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.Replica;
 import io.balsa.raft.Leadership;
 
-/** Tries the way on which a follower passes requests on, so that a fault shows before a client meets it. */
+/** Probes the leader's client port from a follower, so that a fault shows before a client meets it. */
 public final class LeaderPath {
     private static final long PROBE_INTERVAL_NS = Duration.ofSeconds(5).toNanos();
     private static final long TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
@@ -32,7 +32,7 @@ public final class LeaderPath {
     private final Replica replica;
     private final Connector connector;
     private volatile UnreachablePeers unreachable = outagesAfter(LEAST_GRACE);
-    /** Whether this node has neither reached a leader nor led since {@link #begin}. */
+    /** Whether this member has neither reached a leader nor led since {@link #begin}. */
     private volatile boolean isUnproven;
     private volatile Optional<Probe> last = Optional.empty();
 
@@ -41,9 +41,9 @@ public final class LeaderPath {
         this.connector = connector;
     }
 
-    /** Takes the way for closed until a look finds it open, and gives later outages the time of an election. */
+    /** Counts the leader as unreached until a probe succeeds. Later outages have the time of an election to end. */
     public void begin(Duration electionTimeout) {
-        // Duration.multipliedBy initialises BigDecimal, for which JDK 25 squares large numbers: a node starts later.
+        // Duration.multipliedBy initialises BigDecimal, for which JDK 25 squares large numbers: a member starts later.
         unreachable = outagesAfter(Collections.max(List.of(LEAST_GRACE, electionTimeout.plus(electionTimeout))));
         isUnproven = true;
     }
@@ -52,7 +52,7 @@ public final class LeaderPath {
         return new UnreachablePeers("this node is not ready, since that is its leader", grace);
     }
 
-    /** Tells whether this node follows a leader, and has not had a way to any since its start. For any thread. */
+    /** Tells whether this member follows a leader, and has reached none since its start. For any thread. */
     public boolean isUnproven() {
         final Leadership known = replica.leadership();
         return isUnproven && known.hasLeader() && !known.leads();
@@ -76,7 +76,7 @@ public final class LeaderPath {
         }
     }
 
-    /** Returns what the last look found on the way to the present leader. For any thread; does not wait. */
+    /** Returns the fault that the last probe of the present leader found. For any thread; does not wait. */
     public Optional<Fault> fault() {
         final Optional<HostPort> address = Forwarder.leaderAddress(replica.leadership());
         return last.filter(probe -> address.equals(Optional.of(probe.address))).flatMap(Probe::fault);

@@ -10,7 +10,7 @@ import io.balsa.admin.NodeStatus;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.RespConnection;
 
-/** Asks a member for its status at its port for clients, and makes sure that no other node answers there. */
+/** Asks a member for its status at its port for clients, and makes sure that no other member answers there. */
 final class PeerStatus {
     private static final List<byte[]> STATUS = List.of("BALSA.STATUS".getBytes(StandardCharsets.US_ASCII));
 
@@ -18,9 +18,9 @@ final class PeerStatus {
     }
 
     /**
-     * Returns the status; empty for an answer that is none, or is of a version that this one cannot read.
+     * Returns the status; empty for any other answer, or a status that this version cannot read.
      *
-     * @throws IOException also if the answer is of another node or another cluster
+     * @throws IOException also if the answer is of another member or another group
      */
     static Optional<NodeStatus> ask(RespConnection connection, int id, long clusterId, long timeoutNs)
         throws IOException {

@@ -22,7 +22,7 @@ import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.Needs;
 import io.balsa.kv.store.PackedReply;
 
-/** To the leader in another process, over its client port. The session numbers travel along, so a retry is exact. */
+/** Sends calls to the leader's client port, with their session numbers, so that a retry is not executed twice. */
 final class RemoteRoute implements Route {
     private static final byte[] DO = "BALSA.DO".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] OPEN = "BALSA.OPEN".getBytes(StandardCharsets.US_ASCII);
@@ -50,10 +50,10 @@ final class RemoteRoute implements Route {
     private long lastClient;
     /** Why the connection broke, in brackets; or empty. */
     private String breakCause = "";
-    /** Whether nothing had come by {@link #silentUntilNs}, so that waiting up to the same moment again is idle. */
+    /** Whether nothing had come by {@link #silentUntilNs}, so that waiting for the same deadline again is useless. */
     private boolean silent;
     private long silentUntilNs;
-    /** Null on the connection of a courier, whose replies count with their rounds. */
+    /** Null for the {@link ForwardBatcher}, whose replies count with their rounds. */
     private final ReplyRoom room;
     /** Whether the reply that comes next is unpacked into a second copy. */
     private boolean unpacks;
@@ -65,7 +65,7 @@ final class RemoteRoute implements Route {
      * Begins a round on a borrowed connection.
      *
      * @param room       the memory for the answers, or null
-     * @param stillLeads whether the node over there is still believed to lead
+     * @param stillLeads whether that member is still believed to lead
      */
     RemoteRoute(Upstreams upstreams, Upstream upstream, int leader, HostPort address, ReplyRoom room,
                 BooleanSupplier stillLeads) {
@@ -100,7 +100,7 @@ final class RemoteRoute implements Route {
 
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
-        // A session is sure to keep only its newest reply for a repeat.
+        // For a retry, a session may have kept only its newest reply.
         needsReceipt |= client == lastClient || command.runsAtLeader() || command.needs(Needs.EFFORT);
         lastClient = client;
         final List<byte[]> words = new ArrayList<>(command.arguments().size() + 6);
@@ -176,7 +176,7 @@ final class RemoteRoute implements Route {
         return new RemoteAttempt(sent, isPacked);
     }
 
-    /** Waits. @return the next reply, or null when it did not come in time or never will */
+    /** Waits for the next reply; returns null after the deadline, or when the connection is broken. */
     private KvReply receive(long deadlineNs) {
         while (!broken && !(silent && silentUntilNs == deadlineNs)) {
             try {

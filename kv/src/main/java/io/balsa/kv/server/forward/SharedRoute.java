@@ -21,7 +21,7 @@ import io.balsa.kv.wire.OpCode;
  */
 final class SharedRoute implements Route, ForwardedCall.Round {
     private static final int MOST_CALLS = 64;
-    /** Of the requests and their expected replies. */
+    /** Bounds the requests of a round and their expected replies together. */
     private static final int MOST_BYTES = ReadBudget.SMALL_BYTES;
 
     private final ForwardBatcher batcher;
@@ -29,7 +29,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
     private final long deadlineNs;
     private final List<ForwardedCall> round = new ArrayList<>(1);
     private Caller caller = Caller.ANONYMOUS;
-    /** Of the replies that have come. The monitor guards these three. */
+    /** Reply bytes that are not reserved in the budget. The monitor guards these three fields. */
     private long uncounted;
     private long reserved;
     private boolean isClosed;
@@ -40,7 +40,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         this.deadlineNs = deadlineNs;
     }
 
-    /** Tells whether a batch is so short and quick that other clients can wait behind it, judged by a node's view. */
+    /** Tells whether a batch is so short and quick that other clients can wait behind it, judged by a member's view. */
     static boolean takes(List<Slot> slots, KvView view) {
         if (slots.size() > MOST_CALLS) {
             return false;
@@ -63,8 +63,8 @@ final class SharedRoute implements Route, ForwardedCall.Round {
     }
 
     /**
-     * Estimates what the reply shows of a word that may be a key. The reply of a logged command cannot be asked for
-     * again at will, so one that adds nothing counts as showing all of it.
+     * Estimates how many bytes of a key's value the reply holds, if the word is a key. The reply of a logged command
+     * may be impossible to get again, so such a command counts with the whole value, unless it adds data.
      */
     private static long replyBytes(KvView view, Command command, byte[] word, boolean isLook) {
         final boolean showsValues = command.hasNeeds() || command.op() == OpCode.GET || command.op() == OpCode.MGET;
@@ -102,7 +102,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         }
     }
 
-    /** A look gets no room beyond the size of a short round: its client repeats it, and takes one reply at a time. */
+    /** Drops the reply of a read beyond {@link #MOST_BYTES}: its client repeats the read on its own connection. */
     @Override
     public synchronized boolean keep(long bytes, boolean isLook) {
         final long due = uncounted + bytes;

@@ -56,7 +56,7 @@ final class UnreachablePeers {
         return text;
     }
 
-    /** Tells whether an outage goes on beyond the grace. */
+    /** Tells whether an outage has outlasted the grace period. */
     synchronized boolean lasts(HostPort address) {
         final Outage outage = outages.get(address);
         return outage != null && outage.isLogged;

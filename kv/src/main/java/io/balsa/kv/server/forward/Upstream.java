@@ -9,9 +9,9 @@ import io.balsa.kv.resp.RespConnection;
 /**
  * Tells a kept connection that a firewall has forgotten from one whose answer is merely slow. For one thread at a time.
  *
- * <p>A round begins with a receipt, which takes one round trip whatever follows it. A connection that brings no byte in
- * time is dead. After the first byte the kernel's probes decide, so a long upload or a slow commit is never repeated.
- * Short rounds in quick succession save the receipt: their answers come as fast, and repeating them is cheap.
+ * <p>A round first asks for a receipt, which the leader sends at once, whatever follows it. A connection that brings no
+ * byte in time is dead. After the first byte the kernel's probes decide, so a long upload or a slow commit is never
+ * repeated. Short rounds in quick succession skip the receipt: their answers come as fast, and repeating them is cheap.
  */
 public final class Upstream {
     /** Lets TCP repeat a lost segment twice on a path of 80 ms. */
@@ -33,14 +33,14 @@ public final class Upstream {
         begunNs = nowNs - SUCCESSION_NS;
     }
 
-    /** Returns true the first time, when the other node has yet to learn that clients share this connection. */
+    /** Returns true the first time, when the other member has yet to learn that clients share this connection. */
     boolean share() {
         final boolean isFirst = !isShared;
         isShared = true;
         return isFirst;
     }
 
-    /** Lets the greeting that has just come stand for the receipt of the next round. */
+    /** Lets the handshake that has just come stand for the receipt of the next round. */
     void takeHandshakeAsReceipt() {
         handshakeIsReceipt = true;
     }

@@ -17,9 +17,9 @@ import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.net.RareWarning;
 import io.balsa.raft.spi.Causes;
 
-/** Idle connections to other nodes, for any thread to borrow for one round. */
+/** Keeps idle connections to other members, which any thread may borrow for one round. */
 public final class Upstreams implements AutoCloseable {
-    /** How often to look up from waiting whether somebody else leads by now: a stopped process breaks no connection. */
+    /** How often a wait checks whether the leader has changed, since a paused process breaks no connection. */
     static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private static final int MAX_IDLE = 64;
@@ -44,8 +44,8 @@ public final class Upstreams implements AutoCloseable {
     }
 
     /**
-     * As {@link #borrow}, and waits for a slow peer while it leads. A new connection with the same short timeout would
-     * only join the back of its queue.
+     * Borrows a connection, and waits for a slow peer while it leads. A new connection with the same short timeout
+     * would only join the back of its queue.
      *
      * @param mayBeIdle false after a lost round: an idle connection would be given up again after a short silence
      */
@@ -126,7 +126,7 @@ public final class Upstreams implements AutoCloseable {
             + "paused, check for a firewall or NAT that forgets connections");
     }
 
-    /** Forgets the idle connections to a node that one of them was lost to: they are likely dead as well. */
+    /** Closes the idle connections to a member after one has broken, since they are likely dead as well. */
     public void forget(HostPort address) {
         final ArrayDeque<Upstream> dead;
         synchronized (this) {

@@ -14,8 +14,8 @@ import io.balsa.kv.data.ValueType;
 import io.balsa.kv.store.StoreListener;
 
 /**
- * Queues the clients of this node that wait for a key. It wakes the one that has waited longest for a list or a sorted
- * set, and all that wait for a stream. For any thread.
+ * Queues the clients of this member that wait for a key. It wakes the one that has waited longest for a list or a
+ * sorted set, and all that wait for a stream. For any thread.
  */
 public final class KeyWaiters implements StoreListener {
     private final Map<ValueType, Map<byte[], SequencedSet<Place>>> queues = Map.of(
@@ -52,7 +52,7 @@ public final class KeyWaiters implements StoreListener {
             }
         }
 
-        /** Leaves the queues, and has the next clients look whether elements are left. */
+        /** Leaves the queues, and has the next clients check whether elements are left. */
         @Override
         public void close() {
             synchronized (queues) {

@@ -1,6 +1,6 @@
 package io.balsa.kv.server.pipeline;
 
-/** A session this node opened for connections that bring none of their own. One connection uses it at a time. */
+/** Numbers the writes of connections that bring no session of their own. One connection uses it at a time. */
 final class NodeSession {
     final long client;
     /** See {@link io.balsa.kv.store.Caller#owner}. */
@@ -21,7 +21,7 @@ final class NodeSession {
         return ++lastAssigned;
     }
 
-    /** The reply of this number, and of all before it, is here. */
+    /** Notes that the replies up to this number have come. */
     void answered(long sequence) {
         acknowledged = sequence;
     }

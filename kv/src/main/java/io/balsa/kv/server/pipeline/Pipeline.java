@@ -44,7 +44,7 @@ public final class Pipeline {
         boolean add(int position, KvReply reply) throws IOException;
     }
 
-    /** How it goes on where nothing may wait. */
+    /** Says how far a batch has come on a thread that must not wait. */
     public enum Progress {
         /** Every slot is answered. */
         DONE,
@@ -80,7 +80,7 @@ public final class Pipeline {
 
     private final Router router;
     private final Route local;
-    /** Likewise the replica in this process, where nothing may wait. */
+    /** The local route for a thread that must not wait. */
     private final Route here;
     private final ConnectionReads reads;
     private final SessionPool sessions;
@@ -96,9 +96,9 @@ public final class Pipeline {
     private int next;
     /** Whether attempts are under way that {@link #begin} made. */
     private boolean begun;
-    /** The way by which {@link #begin} gave this batch to the couriers, which counts its replies; or null. */
+    /** The shared route to which {@link #begin} gave this batch, and which counts its replies; or null. */
     private Route sharedWay;
-    /** Whether this batch has the memory for its replies from the log of this node. */
+    /** Whether this batch has the memory for its replies from the log of this member. */
     private boolean hasRoom;
     /** Whether a script of this batch was outdated, after which the leader's state has a time within the batch. */
     private boolean wasOutdated;
@@ -266,7 +266,7 @@ public final class Pipeline {
         }
     }
 
-    /** @return null, or why there is none */
+    /** Opens a session and returns null, or returns the failure. */
     private KvReply openSession() {
         final Slot open = Slot.of(new Call.OpenSession());
         pauseNs = FIRST_PAUSE_NS;
@@ -346,7 +346,7 @@ public final class Pipeline {
         }
     }
 
-    /** Time in the queue for memory is not the leader's. */
+    /** Reserves the memory for the replies. The wait for it does not count against the deadline. */
     private boolean takeRoom(List<Slot> slots, boolean mayWait) {
         if (!hasRoom) {
             final long sinceNs = mayWait ? System.nanoTime() : 0;
@@ -454,7 +454,7 @@ public final class Pipeline {
         return refuse(slot, (KvReply.Failure) reply);
     }
 
-    /** The final word on what did not get its answer: a refusal only if no attempt at all can have been executed. */
+    /** Ends a slot that has no answer: as refused, or as unknown if any attempt may have been executed. */
     private Verdict refuse(Slot slot, KvReply.Failure failure) {
         if (slot.unknown) {
             slot.reply = new KvReply.Failure(Code.UNKNOWN, "it may have been executed, or may yet be: "
@@ -471,7 +471,7 @@ public final class Pipeline {
             : new KvReply.Failure(Code.UNAVAILABLE, "no leader took it in time; not executed");
     }
 
-    /** Draws the consequences of a verdict for the session, and for the later writes under it. */
+    /** Updates the session, and the later writes under it, after a verdict. */
     private void follow(Verdict verdict, List<Slot> slots, int position) {
         final Slot slot = slots.get(position);
         if (!slot.numberedHere) {
@@ -504,8 +504,8 @@ public final class Pipeline {
     }
 
     /**
-     * Memory is refused to commands that need more of it, and a script for reasons of its own: what follows gets other
-     * numbers and is tried by itself. Nothing can have been executed after a number that never will be.
+     * Renumbers the writes behind one that was refused for lack of memory or as a script, since that reason need not
+     * hold for them. None of them was executed: a session executes its numbers in order.
      */
     private void goOnAfter(List<Slot> slots, int position) {
         final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
@@ -531,7 +531,7 @@ public final class Pipeline {
         }
     }
 
-    /** After a number whose fate is unknown, each later one that was submitted may know its own. */
+    /** Settles each write behind one whose outcome is unknown, by the result of its own attempt. */
     private void findOutAfter(List<Slot> slots, int position) {
         final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
         for (final Slot later : slots.subList(position + 1, slots.size())) {

@@ -31,7 +31,7 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Levels;
 
-/** Finds who leads, and the way there. For any thread. */
+/** Chooses the route to the member that serves a batch. For any thread. */
 public final class Router {
     private final Replica replica;
     private final KvStateMachine machine;
@@ -71,12 +71,12 @@ public final class Router {
         return waiters;
     }
 
-    /** Which writes there is memory for, on this node and those it leads. */
+    /** Returns the gate that refuses writes for which a member lacks the heap. */
     public GrowthGate gate() {
         return gate;
     }
 
-    /** Tells whether this node has learnt the users since its start, from its directory or from a leader. */
+    /** Tells whether this member has learnt the users since its start, from its directory or from a leader. */
     public boolean usersAreConfirmed() {
         return usersAreConfirmed;
     }
@@ -85,12 +85,12 @@ public final class Router {
         usersAreConfirmed = are;
     }
 
-    /** The replica in this process, whether it leads or not. */
+    /** Returns a route to the replica in this process, whether it leads or not. */
     Route local(ConnectionReads reads) {
         return local(reads, null);
     }
 
-    /** Likewise, for a thread that must not wait. */
+    /** Returns a local route for a thread that must not wait. */
     Route local(ConnectionReads reads, SharedReads shared) {
         return new ScriptRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), dryRuns);
     }
@@ -101,7 +101,7 @@ public final class Router {
     }
 
     /**
-     * Takes the memory for what the log of this node will answer to some slots, and tells whether it is there.
+     * Takes the memory for what the log of this member will answer to some slots, and tells whether it is there.
      *
      * @param mayTakeTime whether this thread may try a command out
      */
@@ -136,20 +136,20 @@ public final class Router {
     }
 
     /**
-     * Returns the way to the node that serves a batch: this one, or the leader if it is known.
+     * Returns the route to the member that serves a batch: this one, or the leader if it is known.
      *
-     * @param local this connection's way to the replica beside it
+     * @param local this connection's route to the replica beside it
      */
     Optional<Route> route(Route local, ConnectionReads reads, LastRound last, long deadlineNs) {
         final Leadership known = replica.leadership();
-        // A node that stopped by itself says so, rather than be passed by: its operator must notice.
+        // A member that stopped by itself says so, rather than be passed by: its operator must notice.
         if (serves(known, reads.needed()) || replica.hasFailed()) {
             return Optional.of(local);
         }
         return forwarder.route(known, reads.room(), last, deadlineNs);
     }
 
-    /** Returns the refusal that tells a client where the leader is, as far as this node knows. */
+    /** Returns the refusal that tells a client where the leader is, as far as this member knows. */
     public KvReply.Failure notLeader() {
         return new KvReply.Failure(KvReply.Code.NOTLEADER,
             Forwarder.leaderAddress(replica.leadership()).map(HostPort::toString).orElse("?"));

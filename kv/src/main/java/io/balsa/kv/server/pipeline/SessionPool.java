@@ -3,7 +3,7 @@ package io.balsa.kv.server.pipeline;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 
-/** The sessions of this node that no connection uses now, every number of theirs answered. For any thread. */
+/** Keeps the idle sessions of this member, all of whose commands are answered. For any thread. */
 public final class SessionPool {
     private final int capacity;
     private final ArrayDeque<NodeSession> idle = new ArrayDeque<>();
@@ -12,7 +12,7 @@ public final class SessionPool {
         this.capacity = capacity;
     }
 
-    /** A user's session that was used last, the least likely to have expired; or null. */
+    /** Takes a user's most recently used session, which is the least likely to have expired; or returns null. */
     synchronized NodeSession take(long owner) {
         final Iterator<NodeSession> sessions = idle.iterator();
         while (sessions.hasNext()) {
@@ -25,7 +25,7 @@ public final class SessionPool {
         return null;
     }
 
-    /** One of them, the last used when it was taken, has expired: those used before it have as well. */
+    /** Drops all sessions: the most recently used one has expired, so the older ones have too. */
     synchronized void forget() {
         idle.clear();
     }

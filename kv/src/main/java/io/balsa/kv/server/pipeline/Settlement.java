@@ -10,13 +10,13 @@ import io.balsa.kv.server.route.Slot;
 
 /** Finds out what became of writes that were under way behind one that has no answer. */
 final class Settlement {
-    /** How long to wait, for all attempts of a round together, to learn what became of those that lead nowhere. */
+    /** How long to wait for the results of all abandoned attempts of a round together. */
     static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Settlement() {
     }
 
-    /** Nothing can have been executed after a number that never will be: the rest is refused for the same reason. */
+    /** Gives the later writes the same refusal, since a session executes its numbers in order. */
     static void refuseAfter(List<Slot> slots, int position) {
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (later.isNumberedHere()) {
@@ -35,7 +35,7 @@ final class Settlement {
         }
     }
 
-    /** Ends the attempt under way, noting whether it can still be executed; its answer, if it has come. */
+    /** Ends the attempt under way, notes whether it may yet be executed, and returns its answer or null. */
     static KvReply settle(Slot slot, long untilNs) {
         final Attempt attempt = slot.attempt;
         slot.attempt = null;

@@ -14,19 +14,19 @@ import io.balsa.raft.Reading;
 /**
  * Keeps how one connection reads, and how old its last read was.
  *
- * <p>A batch is either for the leader, or holds only reads that this node serves in one way. It begins when the batch
- * before is answered, which orders the reads at this node with the connection's writes at the leader. Not for several
+ * <p>A batch is either for the leader, or holds only reads that this member serves in one way. It begins when the batch
+ * before is answered, which orders the reads at this member with the connection's writes at the leader. Not for several
  * threads.
  */
 public final class ConnectionReads {
-    /** Null for the reads of the node itself, which are short. */
+    /** Null for the reads of the member itself, which are short. */
     private ReplyRoom room;
     private Reading chosen = Reading.LEADER;
     /** Null until the batch holds a request for the store. */
     private Reading ofBatch;
-    /** Whether the state of this node may lack a write of this connection. */
+    /** Whether the state of this member may lack a write of this connection. */
     private boolean behindOwnWrites;
-    /** Whether this node has served the read whose answer comes next, and from how old a state. */
+    /** Whether this member has served the read whose answer comes next, and from how old a state. */
     private boolean servedHere;
     private long servedAgeMs;
     private long lastAgeMs = ReadingWords.UNKNOWN_AGE;

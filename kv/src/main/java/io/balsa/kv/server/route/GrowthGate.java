@@ -10,7 +10,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
- * Refuses commands by which the state would outgrow the heap of this node or of one that it leads. Asked before a
+ * Refuses commands by which the state would outgrow the heap of this member or of one that it leads. Asked before a
  * command is proposed: what is in the log is executed by all. Reads, deletes and writes that make a value shorter pass.
  * For any thread.
  */
@@ -32,7 +32,7 @@ public final class GrowthGate {
         followersLimit = bytes;
     }
 
-    /** How large the state may grow. */
+    /** Returns how large the state may grow. */
     public long limit() {
         return Math.min(machine.share().growth(), followersLimit);
     }
@@ -72,7 +72,7 @@ public final class GrowthGate {
         return false;
     }
 
-    /** A command was applied, or never will be, or may be by another leader. */
+    /** Releases the growth of a command that was applied or refused, or is left to another leader. */
     void settled(long growth) {
         if (growth != 0) {
             underWay.addAndGet(-growth);

@@ -42,7 +42,7 @@ public final class LocalRoute implements Route {
     private final ConnectionReads reads;
     private final BooleanSupplier usersAreConfirmed;
     private Caller caller = Caller.ANONYMOUS;
-    /** One question serves all reads of a round: it is asked after all of them arrived. */
+    /** One read index serves all reads of a round: it is requested after all of them arrived. */
     private ReadBarrier barrier;
 
     public LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
@@ -88,7 +88,7 @@ public final class LocalRoute implements Route {
         return offer(encoder.execute(client, sequence, acknowledged, marked(command)), Math.max(0, growth));
     }
 
-    /** Hands over the effects of a trial, which has measured their growth. */
+    /** Hands over the effects of a script run, which has measured their growth. */
     public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
         if (couldEndEarly(effects)) {
             return new Unsent(TIME_LAGS);
@@ -191,7 +191,7 @@ public final class LocalRoute implements Route {
     private static final class Write extends ReplicaCall implements Completion<KvReply> {
         private final GrowthGate gate;
         private final long growth;
-        /** A key holder was logged as anonymous before this node had applied the users, and is named next time. */
+        /** A key holder was logged as anonymous before this member had applied the users, and is named next time. */
         private final boolean mayRetry;
 
         /** Holds the growth that {@code gate} admitted until the write is settled. */

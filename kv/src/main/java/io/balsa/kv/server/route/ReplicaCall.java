@@ -10,7 +10,7 @@ import io.balsa.raft.RaftNode;
 
 /** Waits for the replica's answer, which its loop thread gives once. */
 public abstract class ReplicaCall implements Attempt {
-    /** Who is to be told of an answer, and who else. */
+    /** Links the callbacks that wait for the answer. */
     private record Waiter(Runnable wake, Waiter next) {
     }
 
@@ -31,7 +31,7 @@ public abstract class ReplicaCall implements Attempt {
         while (!waiters.compareAndSet(next, new Waiter(wake, next))) {
             next = waiters.get();
         }
-        return result == null; // published before this look, so that either side sees the other
+        return result == null; // published before this check, so that either side sees the other
     }
 
     @Override

@@ -10,7 +10,7 @@ import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.route.Route.Result;
 
 /**
- * Keeps the replies of one connection within the node's budget. A reply counts with all its bytes, also those that it
+ * Keeps the replies of one connection within the member's budget. A reply counts with all its bytes, also those that it
  * shares with the state: it keeps them alive when the state changes. For the thread that has the connection.
  *
  * <p>A read takes its memory while it builds its reply, logged commands before they are offered, and a reply from the
@@ -56,7 +56,7 @@ public final class ReplyRoom {
         return take(read);
     }
 
-    /** Returns a reply that the node builds itself, as {@link #build} does, or the refusal. */
+    /** Returns a reply that the member builds itself, as {@link #build} does, or the refusal. */
     public KvReply reply(Function<LongPredicate, KvReply> builder) {
         return build(memory -> new Result.Answered(builder.apply(memory))) instanceof Result.Answered(KvReply reply)
             ? reply : NO_ROOM;

@@ -7,8 +7,8 @@ import io.balsa.kv.store.Command;
 import io.balsa.raft.Outcome;
 
 /**
- * The way to the node that is believed to lead, for one round of calls: submitted in order, then awaited in the same
- * order. Not for several threads.
+ * Takes one round of calls to the member that is believed to lead. The calls are submitted in order, then awaited in
+ * the same order. Not for several threads.
  */
 public interface Route extends AutoCloseable {
     /** Sets for whom the calls are executed, while none is under way. */
@@ -32,13 +32,13 @@ public interface Route extends AutoCloseable {
     @Override
     void close();
 
-    /** A call handed to one node, once. */
+    /** A call handed to one member, once. */
     interface Attempt {
-        /** Whether it was refused on the spot, so that nothing that depends on it should follow. */
+        /** Tells whether it was refused at once, in which case the calls that depend on it must wait. */
         boolean isRefused();
 
         /**
-         * Has this called, perhaps more than once, when the result is there.
+         * Runs {@code wake}, perhaps more than once, when the result is there.
          *
          * @return false when it is there already, or only {@link #await} can tell
          */
@@ -69,7 +69,7 @@ public interface Route extends AutoCloseable {
         }
     }
 
-    /** What became of an attempt, as far as its node could tell. */
+    /** What became of an attempt, as far as its member could tell. */
     sealed interface Result {
         /** It was executed, now or before, or the state machine itself says why not. */
         record Answered(KvReply reply) implements Result {

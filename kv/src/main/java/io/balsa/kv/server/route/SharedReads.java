@@ -7,7 +7,7 @@ import io.balsa.kv.server.Replica;
 import io.balsa.raft.Reading;
 
 /**
- * Asks the replica once for all reads that came before the question, of whatever connection. Not for several threads.
+ * Asks the replica for one read index on behalf of the waiting reads of all connections. Not for several threads.
  */
 public final class SharedReads {
     private final Replica replica;
@@ -17,12 +17,12 @@ public final class SharedReads {
         this.replica = replica;
     }
 
-    /** The answer to the next question of this kind. */
+    /** Returns the barrier that the next {@link #ask} serves for this kind of read. */
     ReadBarrier next(Reading reading) {
         return next.computeIfAbsent(reading, ReadBarrier::new);
     }
 
-    /** Asks, if there was a read since the last question. */
+    /** Asks the replica, if a read has come since the last call. */
     public void ask() {
         while (!next.isEmpty()) {
             next.pollFirstEntry().getValue().ask(replica); // a read that comes from here on may need a later index

@@ -12,7 +12,7 @@ import io.balsa.kv.store.Needs;
 public final class Slot {
     /** What must be asked; null when {@link #reply} was known from the start. */
     public final Call call;
-    /** Whether the numbers below are this node's to choose. */
+    /** Whether the numbers below are this member's to choose. */
     public final boolean numberedHere;
     public long client;
     /** 0 until one is assigned. */
@@ -106,12 +106,12 @@ public final class Slot {
             || (call instanceof Call.Update(Command command) && command.needs(Needs.EFFORT));
     }
 
-    /** Trying these twice does no harm: nothing is read from a log entry, and a session too many expires. */
+    /** Tells whether a repeat does no harm: a read changes nothing, and a surplus session expires. */
     public boolean isHarmless() {
         return call instanceof Call.Look || call instanceof Call.OpenSession;
     }
 
-    /** Whether the log keeps this behind the write submitted before it, whatever becomes of either. */
+    /** Tells whether the log keeps this behind the write submitted before it, whatever becomes of either. */
     public boolean mayFollow(Slot write) {
         if (write != null && isOfScriptCache() && !write.isOfScriptCache()) {
             return false; // it takes effect before the log, where a script before it may yet have to run again

@@ -13,11 +13,11 @@ import io.balsa.kv.store.SpeculativeState;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Lists the entries that this node has proposed and not applied yet, and keeps the {@link SpeculativeState} of them.
- * One thread at a time asks for forecasts; the rest is for any thread.
+ * Lists the entries that this member has proposed and not applied yet, and keeps the {@link SpeculativeState} of them.
+ * One thread at a time calls {@link #speculate}; the rest is for any thread.
  */
 final class InFlight {
-    /** A log that rests for longer leaves the state with an old time. */
+    /** A log that is idle for longer leaves the state with an old time. */
     private static final long LONGEST_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Holds one proposal. */
@@ -46,7 +46,10 @@ final class InFlight {
     private volatile long appliedNs;
     private volatile long commitNs;
     private volatile boolean isUnreliable;
-    /** The last forecast, or null. It began behind {@link #baseSerial}, and ends with {@link #speculatedSerial}. */
+    /**
+     * The last speculative state, or null. It has the entries after {@link #baseSerial}, up to
+     * {@link #speculatedSerial}.
+     */
     private volatile SpeculativeState state;
     private long baseSerial;
     private volatile long speculatedSerial;
@@ -98,7 +101,7 @@ final class InFlight {
         return commitNs;
     }
 
-    /** Tells whether no forecast is of use: it was too large, or an entry had no effect and dooms some behind it. */
+    /** Tells whether the speculative state grew too large, or builds on an entry that had no effect. */
     boolean isUnreliable() {
         return isUnreliable;
     }
@@ -123,7 +126,7 @@ final class InFlight {
         return (isEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= LONGEST_REST_NS;
     }
 
-    /** Tells whether an entry was listed after the last forecast. */
+    /** Tells whether an entry was listed after the last speculative state. */
     boolean hasNewEntries() {
         return lastSerial != speculatedSerial;
     }
@@ -137,10 +140,10 @@ final class InFlight {
     }
 
     /**
-     * Returns the state behind all listed entries, at the time that was applied last. The forecast begins anew once as
+     * Returns the state behind all listed entries, at the time that was applied last. It is rebuilt once as
      * many entries were applied as are under way, so each is executed here twice on average at most.
      *
-     * @param isEager   whether to begin anew after any entry that was applied
+     * @param isEager   whether to rebuild it after any entry that was applied
      * @param allowance the memory that it may keep beside the state
      * @return null where it needs more
      */
@@ -178,7 +181,7 @@ final class InFlight {
         return built;
     }
 
-    /** Takes the forecast of one entry more than the last forecast had, unless it needs more than the allowance. */
+    /** Keeps a speculative state that has one entry more than the last, unless it exceeds the allowance. */
     void extend(SpeculativeState longer, long allowance) {
         if (longer.keptBytes() <= allowance) {
             final long serial = speculatedSerial + 1;

@@ -14,7 +14,7 @@ import io.balsa.kv.script.ScriptHost;
 import io.balsa.kv.script.Scripts;
 import io.balsa.kv.store.Needs;
 
-/** Runs scripts, and answers those of their calls that concern the node and no key. For any thread. */
+/** Runs scripts, and answers those of their calls that concern the member and no key. For any thread. */
 public final class ScriptCalls {
     private static final Set<String> ALLOWED = Set.of("PING", "ECHO", "SELECT", "INFO", "PUBSUB");
     private static final KvReply NOT_ALLOWED = KvReply.Failure.error("This Redis command is not allowed from script");

@@ -6,12 +6,12 @@ import io.balsa.kv.server.route.Route;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 
-/** Hands calls to the replica in this process. While scripts run, all writes go by way of its {@link ScriptRunner}. */
+/** Hands calls to the replica in this process. While scripts run, all writes go through its {@link ScriptRunner}. */
 public final class ScriptRoute implements Route {
     private final LocalRoute local;
     private final ScriptRunner runner;
     private Caller caller = Caller.ANONYMOUS;
-    /** The write of this round that the trials got last, or null. */
+    /** The write of this round that the runner got last, or null. */
     private QueuedWrite last;
 
     public ScriptRoute(LocalRoute local, ScriptRunner runner) {

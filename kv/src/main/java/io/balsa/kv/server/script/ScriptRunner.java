@@ -22,15 +22,15 @@ import io.balsa.kv.store.SpeculativeState;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Runs the scripts of a leader one after the other, each on the {@link SpeculativeState} of the entries before it, and
+ * Runs scripts one at a time, on the {@link SpeculativeState} that the uncommitted entries will produce, and
  * proposes their effects. Every reply comes from an entry, and every member checks there what the script has read. So
  * nothing here is needed for safety; these rules keep outdated entries rare:
  * <ul>
  * <li>Plain writes pass a running script. If they change what it has read, it runs again and holds them back.
  * <li>A script whose entry could not name what it read waits until the entries under way are applied. Scripts that came
  * meanwhile run between two such waits.
- * <li>After an entry that had no effect, the next script waits likewise, since the forecast was wrong. So it does
- * where the forecast would take more memory than one request may.
+ * <li>After an entry that had no effect, the next script also waits, since the speculative state was wrong. The same
+ * holds where the speculative state would take more memory than one request may.
  * <li>A script that was outdated several times holds back all writes until its entry is applied. If expiries outdate it
  * as often again, it is refused.
  * </ul>
@@ -54,7 +54,7 @@ public final class ScriptRunner {
     private static final Attempt BROKEN = new Unsent(
         new Result.Refused(KvReply.Failure.error("internal error in the script; nothing was changed"), false));
 
-    /** Lends the trials a thread and its clock. */
+    /** Gives the runner a thread and a clock. */
     public interface Driver {
         /** Calls {@code step} until it returns {@link #ENDED}, and pauses for the nanoseconds that it returns. */
         void start(LongSupplier step);
@@ -64,7 +64,7 @@ public final class ScriptRunner {
 
         long nowNs();
 
-        /** Returns a seed for the random choices of one trial. */
+        /** Returns a seed for the random choices of one run. */
         long seed();
     }
 
@@ -85,7 +85,7 @@ public final class ScriptRunner {
     private QueuedWrite alone;
     private Attempt aloneAttempt;
 
-    /** Makes the trials of a node; {@code local} is theirs alone, and {@code scripts} executes EVAL and its like. */
+    /** Makes the runner of a member; {@code local} is for its use alone, and {@code scripts} executes EVAL. */
     public ScriptRunner(KvStateMachine machine, LocalRoute local, GrowthGate gate, LevelGate levels,
                         BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Driver driver) {
         this.gate = gate;
@@ -139,7 +139,7 @@ public final class ScriptRunner {
         }
         if (due.isEmpty()) {
             order.release();
-            order.moveScriptsTo(due); // those behind a held write, whose call to wake a drain has used up
+            order.moveScriptsTo(due); // scripts behind a held write: a drain may have used up their wake-up
             return due.isEmpty() ? linger(nowNs) : 0;
         }
         if (inFlight.isUnreliable() && !isDrained) {

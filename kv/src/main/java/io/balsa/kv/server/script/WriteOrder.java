@@ -11,7 +11,7 @@ import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.store.Command;
 
 /**
- * Offers all writes of a node in one order while it runs scripts, and lists them as {@link InFlight}. A plain write
+ * Offers all writes of a member in one order while it runs scripts, and lists them as {@link InFlight}. A plain write
  * goes at once, unless it follows a script of its connection or a script holds writes back. For any thread.
  */
 final class WriteOrder {
@@ -56,7 +56,7 @@ final class WriteOrder {
         return activates;
     }
 
-    /** Lets plain writes go their own way again, unless a script has come. */
+    /** Lets plain writes bypass this order again, unless a script has come. */
     synchronized boolean deactivate() {
         if (scripts.isEmpty()) {
             inFlight.clear();
@@ -82,7 +82,7 @@ final class WriteOrder {
         }
     }
 
-    /** Offers the effects of a script; or returns null and holds writes back, where some came after the forecast. */
+    /** Offers a script's effects. If other writes were offered during its run, holds writes back and returns null. */
     synchronized Attempt offerUnlessOvertaken(QueuedWrite script, Command effects, long growth) {
         if (inFlight.hasNewEntries()) {
             hold();

@@ -99,7 +99,7 @@ public final class SimClerk {
         return numberOf(ask(new Request.Plain(new Call.Revision())));
     }
 
-    /** Executes any command. A trial runs on the view of any server, however stale, until its effects hold. */
+    /** Executes any command. A script runs on the view of any server, however stale, until its effects hold. */
     public KvReply execute(Command command) {
         if (!command.runsAtLeader()) {
             return command.isLook() ? ask(new Request.Plain(new Call.Point(command))) : write(command);

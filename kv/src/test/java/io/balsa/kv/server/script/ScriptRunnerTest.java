@@ -85,7 +85,7 @@ final class ScriptRunnerTest implements ScriptRunner.Driver {
         final Attempt first = submit(script("return 1"));
         stepUntilPause();
         reply(first);
-        cluster.awaitIdle(); // the reply comes before the trials learn that nothing is under way
+        cluster.awaitIdle(); // the reply comes before the runner learns that nothing is under way
     }
 
     @AfterEach
