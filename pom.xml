@@ -492,7 +492,7 @@
           <use>false</use>
           <legacyMode>true</legacyMode>
           <detectOfflineLinks>false</detectOfflineLinks>
-          <excludePackageNames>*.wire:*.spark:*.internal:*.internal.*:io.balsa.kv.server.*</excludePackageNames>
+          <excludePackageNames>*.wire:*.spark:*.internal:*.internal.*:*.shared:io.balsa.kv.server.*</excludePackageNames>
           <additionalOptions>${javadoc.fonts}</additionalOptions>
           <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
         </configuration>

@@ -2,7 +2,7 @@ package io.balsa.kv;
 
 import java.util.Optional;
 
-import io.balsa.monitor.internal.Descriptors;
+import io.balsa.monitor.shared.Descriptors;
 
 /**
  * Fits the number of clients to the file descriptors of the process, so that they never take those of the log.

@@ -26,7 +26,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Sessions;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.monitor.HttpSettings;
-import io.balsa.monitor.internal.Descriptors;
+import io.balsa.monitor.shared.Descriptors;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftConfig;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.Optional;
 
-import io.balsa.monitor.internal.Descriptors;
+import io.balsa.monitor.shared.Descriptors;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;

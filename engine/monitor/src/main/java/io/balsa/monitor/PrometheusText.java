@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import io.balsa.monitor.internal.Descriptors;
+import io.balsa.monitor.shared.Descriptors;
 import io.balsa.raft.spi.Durations;
 
 /** Writes metrics in the text format 0.0.4 of Prometheus. */

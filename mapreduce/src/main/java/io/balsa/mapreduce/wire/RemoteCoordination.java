@@ -17,7 +17,7 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
-import io.balsa.aeron.internal.Failover;
+import io.balsa.client.shared.Failover;
 import io.balsa.raft.spi.TransportException;
 
 /**

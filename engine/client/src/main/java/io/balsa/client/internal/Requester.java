@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.aeron.internal.Failover;
+import io.balsa.client.shared.Failover;
 import org.jspecify.annotations.Nullable;
 
 /**

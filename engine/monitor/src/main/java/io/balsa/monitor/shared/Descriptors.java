@@ -1,4 +1,4 @@
-package io.balsa.monitor.internal;
+package io.balsa.monitor.shared;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Counts the file descriptors of this process, sockets included. Not for use outside Balsa. */
+/** Counts the file descriptors of this process, sockets included. */
 public record Descriptors(long open, long limit) {
     private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d{1,18})");
 

@@ -1,4 +1,4 @@
-package io.balsa.aeron.internal;
+package io.balsa.client.shared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.aeron.internal.Failover.Attempt;
+import io.balsa.client.shared.Failover.Attempt;
 import org.junit.jupiter.api.Test;
 
 final class FailoverTest {

@@ -1,4 +1,4 @@
-package io.balsa.aeron.internal;
+package io.balsa.client.shared;
 
 import java.util.List;
 import java.util.Optional;
