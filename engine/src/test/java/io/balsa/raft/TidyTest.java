@@ -45,8 +45,9 @@ final class TidyTest {
      * lies below the values, since an entry of the feed tells a machine its time.
      */
     private static final List<String> LAYERS = List.of(API + ".spi", API + ".core", API + ".wire",
-        INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer", INTERNAL + ".call",
-        INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply", INTERNAL);
+        INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer",
+        INTERNAL + ".identity", INTERNAL + ".call", INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply",
+        INTERNAL);
     private static final Pattern FACADES =
         Pattern.compile(API + "\\.(RaftNode|RaftAgent|ExactlyOnce|GuardedNode)\\b.*");
     private static final JavaClasses ENGINE = new ClassFileImporter()

@@ -6,8 +6,8 @@
  * it the peers' messages, and {@code NodeEffects} carries out each decision at once.
  *
  * <p>The parts lie in layers, each of which uses only earlier ones: {@code thread}, {@code status}, {@code peer},
- * {@code call}, {@code session}, {@code snapshot}, {@code apply}. Only one thread at a time runs the loop, so its state
- * needs no locks.
+ * {@code identity}, {@code call}, {@code session}, {@code snapshot}, {@code apply}. Only one thread at a time runs the
+ * loop, so its state needs no locks.
  *
  * <p>Code of the program is called in few places: {@code ApplyCall} calls the state machine and functions of its state,
  * {@code Callers} calls completions, {@code GuardedLogger} log handlers, {@code Listeners} listeners. Each clears the
@@ -27,7 +27,8 @@
  * <tr><td>{@code internal.snapshot} <td>takes, sends and receives snapshots
  * <tr><td>{@code internal.session} <td>sessions, streams, and forwarding to the leader
  * <tr><td>{@code internal.call} <td>commands, reads, membership changes and hand-overs that callers wait for
- * <tr><td>{@code internal.peer} <td>handshake, peer addresses, outgoing messages, flow control
+ * <tr><td>{@code internal.identity} <td>the handshake: each member's storage id, address and level
+ * <tr><td>{@code internal.peer} <td>each peer's incarnation, outgoing messages, flow control
  * <tr><td>{@code internal.status} <td>members, events, timings, state hashes
  * <tr><td>{@code internal.thread} <td>threads, and the {@code Mailbox} into the loop
  * <tr><td>the rest of {@code io.balsa.raft} <td>settings, outcomes, events and status; the rules of a stream

@@ -29,7 +29,7 @@ public final class FieldRanges {
     private FieldRanges() {
     }
 
-    static boolean hold(HelloDecoder hello) {
+    public static boolean hold(HelloDecoder hello) {
         return areFlags(hello.answerRaw() | hello.olderCopyRaw() | hello.votesRaw() | hello.recoversRaw())
             && hello.countsWhenRaw() <= CountsWhen.APPENDED.value()
             && areNumbers(hello.term() | hello.lastLogIndex() | hello.lastLogTerm())

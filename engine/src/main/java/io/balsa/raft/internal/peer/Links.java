@@ -63,7 +63,7 @@ public final class Links implements Rows.Table {
         roundTripNs[row] = 0;
     }
 
-    long ownBoot() {
+    public long ownBoot() {
         return ownBoot;
     }
 
@@ -88,7 +88,7 @@ public final class Links implements Rows.Table {
     }
 
     /** The store whose run that is, {@link #UNKNOWN} before its first greeting. */
-    long storeId(int row) {
+    public long storeId(int row) {
         return storeId[row];
     }
 
@@ -98,7 +98,7 @@ public final class Links implements Rows.Table {
     }
 
     /** Whether the present run has kept less than its store once promised. */
-    boolean isOlderCopy(int row) {
+    public boolean isOlderCopy(int row) {
         return olderCopy[row];
     }
 
@@ -107,7 +107,7 @@ public final class Links implements Rows.Table {
         return roundTripNs[row];
     }
 
-    void onRoundTrip(int row, long measuredNs) {
+    public void onRoundTrip(int row, long measuredNs) {
         roundTripNs[row] = measuredNs;
     }
 
@@ -180,7 +180,7 @@ public final class Links implements Rows.Table {
     }
 
     /** Whether a later run of this store is known. Another store under the same id is a wiped or replaced server. */
-    boolean isFormerRun(int row, long fromBoot, long fromStore) {
+    public boolean isFormerRun(int row, long fromBoot, long fromStore) {
         return fromStore == storeId[row] && isNoLaterRun(fromBoot, boot[row]);
     }
 
@@ -188,7 +188,7 @@ public final class Links implements Rows.Table {
      * Whether {@code boot} is not a later run of the same store than {@code known}. Two different runs that count alike
      * are those of two copies of one directory.
      */
-    static boolean isNoLaterRun(long boot, long known) {
+    public static boolean isNoLaterRun(long boot, long known) {
         return boot != known && boot >>> 32 <= known >>> 32;
     }
 
@@ -196,12 +196,12 @@ public final class Links implements Rows.Table {
      * Whether to greet this peer now: at intervals, until it greets our present run by name. Only then it has compared
      * this run with what it remembers of us.
      */
-    boolean greetingIsDue(int row, long nowNs) {
+    public boolean greetingIsDue(int row, long nowNs) {
         return !answered[row] && mayGreet(row, nowNs);
     }
 
     /** This peer is to be greeted until it answers. */
-    void greetAgain(int row) {
+    public void greetAgain(int row) {
         answered[row] = false;
     }
 

@@ -42,7 +42,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * any network; only {@link #appendEntries} and {@link #installSnapshot} tell their callers, who send it again.
  */
 public final class Outbox implements Rows.Table {
-    /** What a node says of itself; see {@link Introduction}. */
+    /** Writes what this member says of itself in a handshake. */
     public interface Words {
         /** Adds them to a greeting for the peer in this row, {@code advertised} among them. */
         void writeTo(HelloEncoder hello, int row, String advertised);
@@ -164,15 +164,15 @@ public final class Outbox implements Rows.Table {
     }
 
     /** As {@link #hello}, but to whatever run is there: for a peer that may not be in the one we know. */
-    void helloToAnyRun(int row) {
+    public void helloToAnyRun(int row) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(Links.UNKNOWN);
         greet(row, false);
     }
 
-    /** Tells this run of another directory than the row's that it is out, and whether it has a successor. */
-    void refusal(int row, long itsBoot, long itsStore, boolean isTaken) {
+    /** Tells an incarnation with another storage id than the row's that it is out, and adds these flags. */
+    public void refusal(int row, long itsBoot, long itsStore, long flags) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(itsBoot)
-            .reserved(helloFlags | introduction.flags() | (isTaken ? Seats.IS_TAKEN : 0));
+            .reserved(helloFlags | introduction.flags() | flags);
         hello.knownBoot(itsBoot).knownStore(itsStore).storeId(storeId).answer(BooleanType.YES)
             .olderCopy(BooleanType.NO).votes(bool(voter));
         introduction.writeTo(hello, row, advertise);
@@ -188,7 +188,7 @@ public final class Outbox implements Rows.Table {
         send(row, Transport.CONTROL, hello.limit());
     }
 
-    /** Adds flags to greetings; see {@link Credentials#HAS_SESSIONS}. */
+    /** Adds flags to all later handshakes. */
     public void greetWith(long flags) {
         helloFlags |= flags;
     }
@@ -204,7 +204,7 @@ public final class Outbox implements Rows.Table {
         durableIndex = itsDurableIndex;
     }
 
-    static CountsWhen countsWhen(Durability durability) {
+    public static CountsWhen countsWhen(Durability durability) {
         return switch (durability) {
             case FORCED -> CountsWhen.FORCED;
             case MEMORY_QUORUM -> CountsWhen.APPENDED;

@@ -11,7 +11,7 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.call.AppendCheck;
 import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.Proposals;
-import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
 import io.balsa.raft.internal.status.Members;

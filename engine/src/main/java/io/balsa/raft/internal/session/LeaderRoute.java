@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.spi.Levels;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.Members;

@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import io.balsa.raft.core.Belonging;
 import io.balsa.raft.core.Configuration;
@@ -6,6 +6,7 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.wire.BooleanType;

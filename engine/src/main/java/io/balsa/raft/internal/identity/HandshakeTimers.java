@@ -1,9 +1,11 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.spi.Transport;
 

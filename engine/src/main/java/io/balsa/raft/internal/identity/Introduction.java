@@ -1,10 +1,12 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import java.nio.ByteOrder;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Storage.Identity;

@@ -1,8 +1,9 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;

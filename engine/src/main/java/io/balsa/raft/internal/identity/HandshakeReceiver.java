@@ -1,10 +1,13 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import java.nio.ByteOrder;
 
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peer.FieldRanges;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -200,7 +203,8 @@ public final class HandshakeReceiver {
             if (leader >= 0 && leader != envelope.from() && !address.equals(addresses.addressOf(envelope.from()))) {
                 addresses.lend(envelope.from(), address, nowNs); // followers have nothing to say to each other
             }
-            outbox.refusal(row, envelope.fromBoot(), claim.store(), seats.isTaken(row, claim));
+            outbox.refusal(row, envelope.fromBoot(), claim.store(),
+                seats.isTaken(row, claim) ? Seats.IS_TAKEN : 0);
         }
         return true;
     }

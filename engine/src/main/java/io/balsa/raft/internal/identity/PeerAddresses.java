@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import java.util.Map;
 import java.util.TreeMap;

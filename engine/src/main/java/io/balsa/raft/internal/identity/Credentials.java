@@ -1,9 +1,10 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import java.util.Arrays;
 
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;

@@ -1,10 +1,11 @@
-package io.balsa.raft.internal.peer;
+package io.balsa.raft.internal.identity;
 
 import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
