@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.balsa.raft.internal.NodeRunner;
-import io.balsa.raft.internal.PatientRead;
+import io.balsa.raft.internal.RetriedRead;
 import io.balsa.raft.internal.call.Freshness;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.Promise;
@@ -408,7 +408,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      *                       stopped; it names the cause
      */
     public <T extends @Nullable Object> T read(Supplier<? extends T> function, Duration timeout) {
-        return PatientRead.<T>of(left -> look(function, Reading.ANYWHERE, left), this::status, timeout);
+        return RetriedRead.<T>of(left -> look(function, Reading.ANYWHERE, left), this::status, timeout);
     }
 
     /**

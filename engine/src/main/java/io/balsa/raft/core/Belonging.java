@@ -5,27 +5,27 @@ public final class Belonging {
     private final RaftState state;
     private final Rows rows;
     private final Group group;
-    private final Franchise franchise;
+    private final VotingRights rights;
     private final Leadership leadership;
     private final Election election;
 
-    Belonging(RaftState state, Rows rows, Group group, Franchise franchise, Leadership leadership, Election election) {
+    Belonging(RaftState state, Rows rows, Group group, VotingRights rights, Leadership leadership, Election election) {
         this.state = state;
         this.rows = rows;
         this.group = group;
-        this.franchise = franchise;
+        this.rights = rights;
         this.leadership = leadership;
         this.election = election;
     }
 
     /** Whether this server is a newcomer that waits to be named as a member. */
     public boolean asksToJoin() {
-        return franchise.asksToJoin();
+        return rights.asksToJoin();
     }
 
     /** Whether it was rebuilt in another directory than the group knows, and lacks nothing else to be a voter again. */
     public boolean asksToBeNamed() {
-        return franchise.asksToBeNamed();
+        return rights.asksToBeNamed();
     }
 
     /** The leader that this server follows and has heard of late; -1 if there is none. */
@@ -122,6 +122,6 @@ public final class Belonging {
      * @param andStrangers whether there are others
      */
     public void onVoters(int from, long voterRows, boolean andStrangers) {
-        franchise.onVoters(from, voterRows, andStrangers);
+        rights.onVoters(from, voterRows, andStrangers);
     }
 }

@@ -24,7 +24,7 @@ public final class RaftCore {
     private final Group group;
     private final Effects effects;
     private final Election election;
-    private final Franchise franchise;
+    private final VotingRights rights;
     private final FollowerReplication follower;
     private final Commitment commitment;
     private final OwnDisk ownDisk;
@@ -77,19 +77,19 @@ public final class RaftCore {
         promise = new VotePromise(nowNs);
         group = new Group(state, rows, peers, electorate, configurations, promise, effects, settings.storeId());
         election = new Election(state, log, rows, electorate, effects, random, settings, nowNs);
-        franchise = new Franchise(state, log, rows, electorate, group, effects, settings);
+        rights = new VotingRights(state, log, rows, electorate, group, effects, settings);
         follower = new FollowerReplication(state, log, group, effects);
         commitment = new Commitment(state, log, peers, electorate, effects);
         ownDisk = new OwnDisk(log, peers, electorate, settings.diskStallNs(), settings.electionTimeoutNs(), nowNs);
         leadership =
             new Leadership(state, log, rows, peers, electorate, group, commitment, ownDisk, effects, settings);
         roles =
-            new Roles(state, effects, election, franchise, group, follower, leadership, promise, settings.preVote());
-        voting = new Voting(state, log, effects, election, franchise, roles, promise, settings.preVote());
+            new Roles(state, effects, election, rights, group, follower, leadership, promise, settings.preVote());
+        voting = new Voting(state, log, effects, election, rights, roles, promise, settings.preVote());
         readiness = new Readiness(state, ownDisk, effects, settings.electionTimeoutNs());
         invariants = new Invariants(state, log, peers);
         administration = new Administration(state, leadership, invariants);
-        belonging = new Belonging(state, rows, group, franchise, leadership, election);
+        belonging = new Belonging(state, rows, group, rights, leadership, election);
     }
 
     // ---- time, disk, clients ---------------------------------------------------------------------------------------
@@ -109,7 +109,7 @@ public final class RaftCore {
     public void onTime(long nowNs) {
         begin();
         ownDisk.look(nowNs);
-        franchise.look();
+        rights.look();
         if (group.wasRemoved() && !state.is(Role.FOLLOWER) && (electorate.namesSelf() || !group.isCommitted())) {
             roles.stepDown(nowNs); // a leader that has committed its own removal hands over first
         }
@@ -459,26 +459,26 @@ public final class RaftCore {
 
     /** A member that has heard of this very run of this server says which term it is in. */
     public void onTermOf(int from, long term) {
-        franchise.onTermOf(from, term);
+        rights.onTermOf(from, term);
     }
 
     /** The same member says where its log ends, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
     public void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         begin();
-        franchise.onMember(from, lastLogIndex, lastLogTerm, votes, recovers);
+        rights.onMember(from, lastLogIndex, lastLogTerm, votes, recovers);
         end();
     }
 
     /** Whether this member must still say something of that, for this server to be a voter again. */
     public boolean awaitsWordOf(int member) {
-        return franchise.awaitsWordOf(member);
+        return rights.awaitsWordOf(member);
     }
 
     /** The leader says how far a server that is being rebuilt must have come to be a voter again. */
     public void onReadmission(int from, long term, long confirmedIndex, long nowNs) {
         begin();
         if (!roles.adoptTermIfNewer(term, nowNs) && term == state.currentTerm && from == state.leaderId) {
-            franchise.onReadmission(confirmedIndex, Math.min(follower.verifiedIndex(), log.persistedIndex()));
+            rights.onReadmission(confirmedIndex, Math.min(follower.verifiedIndex(), log.persistedIndex()));
         }
         end();
     }

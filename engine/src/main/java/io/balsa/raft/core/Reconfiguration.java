@@ -14,7 +14,7 @@ import java.util.Arrays;
  * </pre>
  *
  * {@link CatchUp} says who is close. One that lost what it promised earlier is not, however quick it is: it could not
- * vote. {@link RollCall} says whether both majorities are there.
+ * vote. {@link QuorumProbe} says whether both majorities are there.
  */
 final class Reconfiguration implements Rows.Table {
     private final RaftState state;
@@ -25,7 +25,7 @@ final class Reconfiguration implements Rows.Table {
     private final Group group;
     private final Rounds rounds;
     private final CatchUp catchUp;
-    private final RollCall rollCall;
+    private final QuorumProbe quorumProbe;
     private final Effects effects;
     private final long timeoutNs;
 
@@ -48,7 +48,7 @@ final class Reconfiguration implements Rows.Table {
         this.catchUp = catchUp;
         this.effects = effects;
         timeoutNs = settings.electionTimeoutNs();
-        rollCall = new RollCall(state, log, rows, peers, rounds, settings);
+        quorumProbe = new QuorumProbe(state, log, rows, peers, rounds, settings);
         rows.register(this);
     }
 
@@ -73,7 +73,7 @@ final class Reconfiguration implements Rows.Table {
     /** This server has just been elected, and has heard from no peer. */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
-        rollCall.reset();
+        quorumProbe.reset();
         peers.followerRows = group.memberRows();
         Arrays.fill(toldAfterRound, Long.MAX_VALUE);
     }
@@ -110,7 +110,7 @@ final class Reconfiguration implements Rows.Table {
         if (wanted.next().length == 0 || Arrays.equals(wanted.next(), newest.next())) {
             return append(wanted); // it relies on no other servers than before
         }
-        return switch (rollCall.take(wanted, false, nowNs)) {
+        return switch (quorumProbe.take(wanted, false, nowNs)) {
             case OPEN -> Administration.NOT_NOW;
             case ABSENT -> Administration.AT_RISK;
             case PRESENT -> append(bringsNewcomers(wanted) ? wanted : wanted.joint());
@@ -147,7 +147,7 @@ final class Reconfiguration implements Rows.Table {
         if (!group.isSettled()) {
             goOn(group.newest(), nowNs);
         }
-        rollCall.onTime();
+        quorumProbe.onTime();
     }
 
     private void goOn(Configuration newest, long nowNs) {
@@ -157,7 +157,7 @@ final class Reconfiguration implements Rows.Table {
                 catchUp.follow(Long.numberOfTrailingZeros(rest), nowNs);
             }
             if (isNextPossible() && areClose(newcomers, newest, nowNs)
-                && rollCall.take(newest, true, nowNs) == RollCall.Result.PRESENT) {
+                && quorumProbe.take(newest, true, nowNs) == QuorumProbe.Result.PRESENT) {
                 beginJointPhase(newest, nowNs);
             }
         } else if (isNextPossible()) {

@@ -5,21 +5,21 @@ final class Roles {
     private final RaftState state;
     private final Effects effects;
     private final Election election;
-    private final Franchise franchise;
+    private final VotingRights rights;
     private final Group group;
     private final FollowerReplication follower;
     private final Leadership leadership;
     private final VotePromise promise;
     private final boolean preVoteIsOn;
 
-    Roles(RaftState state, Effects effects, Election election, Franchise franchise, Group group,
+    Roles(RaftState state, Effects effects, Election election, VotingRights rights, Group group,
           FollowerReplication follower, Leadership leadership, VotePromise promise, boolean preVoteIsOn) {
         this.promise = promise;
         this.group = group;
         this.state = state;
         this.effects = effects;
         this.election = election;
-        this.franchise = franchise;
+        this.rights = rights;
         this.follower = follower;
         this.leadership = leadership;
         this.preVoteIsOn = preVoteIsOn;
@@ -81,7 +81,7 @@ final class Roles {
         if (promise.holds()) {
             return;
         }
-        if (!franchise.mayCampaign()) {
+        if (!rights.mayCampaign()) {
             election.restartTimer(nowNs);
         } else if (preVoteIsOn) {
             state.leaderId = RaftState.NOBODY;

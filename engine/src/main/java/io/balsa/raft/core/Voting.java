@@ -6,19 +6,19 @@ final class Voting {
     private final LogTerms log;
     private final Effects effects;
     private final Election election;
-    private final Franchise franchise;
+    private final VotingRights rights;
     private final Roles roles;
     private final VotePromise promise;
     private final boolean preVoteIsOn;
 
-    Voting(RaftState state, LogTerms log, Effects effects, Election election, Franchise franchise, Roles roles,
+    Voting(RaftState state, LogTerms log, Effects effects, Election election, VotingRights rights, Roles roles,
            VotePromise promise, boolean preVoteIsOn) {
         this.promise = promise;
         this.state = state;
         this.log = log;
         this.effects = effects;
         this.election = election;
-        this.franchise = franchise;
+        this.rights = rights;
         this.roles = roles;
         this.preVoteIsOn = preVoteIsOn;
     }
@@ -26,18 +26,18 @@ final class Voting {
     void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean admitted,
                        boolean handOver, long nowNs) {
         if (preVote) {
-            final boolean granted = franchise.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
+            final boolean granted = rights.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
                 && !promise.holds()
                 && wouldVote(term, lastLogIndex, lastLogTerm, nowNs);
             effects.sendVote(from, granted ? term : state.currentTerm, granted, true);
         } else if (!preVoteIsOn || term <= state.currentTerm || handOver || !election.leaderIsAlive(nowNs)) {
             final boolean newer = roles.enterTermIfNewer(term, nowNs);
             final int votedBefore = state.votedFor;
-            final boolean granted = franchise.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
+            final boolean granted = rights.mayVoteFor(lastLogIndex, lastLogTerm, admitted)
                 && (handOver || !promise.holds())
                 && grantVote(from, term, lastLogIndex, lastLogTerm, nowNs);
             if (granted && !state.voter) {
-                franchise.join();
+                rights.join();
             } else if (newer || state.votedFor != votedBefore) {
                 effects.persistVote(state.currentTerm, state.votedFor);
             }

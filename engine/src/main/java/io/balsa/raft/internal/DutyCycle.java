@@ -7,7 +7,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.apply.Applier;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
@@ -34,7 +34,7 @@ import io.balsa.raft.spi.Storage;
  * state machine at rest: step 4 needs that for timers and a new leader's first command, step 8 for the sessions.
  */
 public final class DutyCycle {
-    /** {@link #doWork}: the calling thread has lost the node, see {@link Baton}, and must not touch it any more. */
+    /** {@link #doWork}: the calling thread has lost the node, see {@link LoopOwner}, and must not touch it any more. */
     static final int LOOP_IS_GONE = Applier.LOOP_IS_GONE;
 
     private static final int FRAMES_PER_CYCLE = 64;
@@ -64,7 +64,7 @@ public final class DutyCycle {
         core = parts.core;
         log = parts.log;
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
-        forces = new LoopForces(log, parts.baton, heartbeatNs, System::nanoTime);
+        forces = new LoopForces(log, parts.loopOwner, heartbeatNs, System::nanoTime);
         countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
         onPersisted = countsInMemory ? core::onPersisted : (index, term) -> {
             parts.stages.forced(index);

@@ -11,7 +11,7 @@ import io.balsa.raft.internal.call.PeerChanges;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
-import io.balsa.raft.internal.identity.Seats;
+import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.peer.DeferredAppends;
 import io.balsa.raft.internal.peer.FieldRanges;
 import io.balsa.raft.internal.peer.Links;
@@ -179,14 +179,14 @@ public final class Inbox implements Transport.FrameHandler {
         } else if (header.templateId() == HelloDecoder.TEMPLATE_ID) {
             dropped += handshakes.take(header, envelope, row, buffer, offset, length, nowNs) ? 0 : 1;
             leadership.onHandshake();
-        } else if (handshakes.seats().shutsOut(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
+        } else if (handshakes.fence().shutsOut(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
             greet(); // so that a peer that restarted, or took us for our former run, learns better
         } else if (!wrapAndCheck(buffer, offset)) {
             dropped++;
-        } else if (usurps(handshakes.seats())) {
+        } else if (usurps(handshakes.fence())) {
             dropped++;
-            if (handshakes.seats().isRivalFounder(row)) {
+            if (handshakes.fence().isRivalFounder(row)) {
                 trouble.onRivalFounder(envelope.from(), nowNs);
             }
             greet(); // which tells it, or brings a newer claim
@@ -197,11 +197,11 @@ public final class Inbox implements Transport.FrameHandler {
     }
 
     /** Whether this frame is a candidate's or a leader's, and its sender may be neither. */
-    private boolean usurps(Seats seats) {
+    private boolean usurps(StorageFence fence) {
         return switch (header.templateId()) {
-            case AppendEntriesDecoder.TEMPLATE_ID -> seats.mayNotLead(row) && !seats.mayProveAnotherFounding(row);
+            case AppendEntriesDecoder.TEMPLATE_ID -> fence.mayNotLead(row) && !fence.mayProveAnotherFounding(row);
             case RequestVoteDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
-                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> seats.mayNotLead(row);
+                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> fence.mayNotLead(row);
             default -> false;
         };
     }

@@ -3,7 +3,7 @@ package io.balsa.raft.internal;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.LangUtil;
 
@@ -23,7 +23,7 @@ final class LoopForces {
     private static final int BATCHES_OF_OVERLAP = 32;
 
     private final RaftLog log;
-    private final Baton baton;
+    private final LoopOwner loopOwner;
     private final long heartbeatNs;
     /** The number of the force that the loop is in; its negative while a former loop is still in it. */
     private final AtomicLong underWay = new AtomicLong(NONE);
@@ -41,9 +41,9 @@ final class LoopForces {
     private long heartbeats;
     private long nextHeartbeatNs;
 
-    LoopForces(RaftLog log, Baton baton, long heartbeatNs, LongSupplier clock) {
+    LoopForces(RaftLog log, LoopOwner loopOwner, long heartbeatNs, LongSupplier clock) {
         this.log = log;
-        this.baton = baton;
+        this.loopOwner = loopOwner;
         this.heartbeatNs = heartbeatNs;
         this.clock = clock;
     }
@@ -79,7 +79,7 @@ final class LoopForces {
         if (failure != null) {
             LangUtil.rethrowUnchecked(failure);
         }
-        isPlanned = isAllowed && isIdle && nowNs >= busyUntilNs && !baton.isAway() && underWay.get() == NONE
+        isPlanned = isAllowed && isIdle && nowNs >= busyUntilNs && !loopOwner.isAway() && underWay.get() == NONE
             && log.isBatchQuick();
         if (isPlanned && overlapsLeft > 0) {
             overlapsLeft--;
@@ -104,7 +104,7 @@ final class LoopForces {
         if (clock.getAsLong() - plannedNs > LONGEST_DELAY_NS) {
             overlapsLeft = BATCHES_OF_OVERLAP;
         }
-        baton.beginBatch(); // keeps the thread that watches up
+        loopOwner.beginBatch(); // keeps the thread that watches up
         try {
             log.forceBatch(begin);
         } catch (Throwable e) {
@@ -113,7 +113,7 @@ final class LoopForces {
         if (underWay.getAndSet(NONE) < NONE) {
             return false;
         }
-        baton.endBatch();
+        loopOwner.endBatch();
         return true;
     }
 

@@ -28,9 +28,9 @@ import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.Promise;
 import io.balsa.raft.internal.status.LeaderListeners;
 import io.balsa.raft.internal.status.Listeners;
-import io.balsa.raft.internal.thread.Baton;
 import io.balsa.raft.internal.thread.FutureThreads;
 import io.balsa.raft.internal.thread.LoopIdle;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.OffLoopVotes;
@@ -160,7 +160,7 @@ public final class NodeRunner<R extends @Nullable Object> {
         votes.start();
         try {
             listeners.logTo(GuardedLogger.of(RaftListener.class));
-            parts.baton.watch();
+            parts.loopOwner.watch();
             if (factory.isEmpty()) { // a factory is asked for two threads, and a stalled force takes a third
                 cycle.forces().allow();
             }
@@ -206,24 +206,24 @@ public final class NodeRunner<R extends @Nullable Object> {
      */
     private boolean watch() {
         Thread.currentThread().setName(name + "-watch");
-        long call = Baton.FREE;
+        long call = LoopOwner.FREE;
         long sinceNs = 0;
         int looks = 0;
         while (!ended) {
             if (!loop.isInUserCode()) {
-                parts.baton.awaitCall(REST_NS);
+                parts.loopOwner.awaitCall(REST_NS);
             }
             LockSupport.parkNanos(this, patienceNs / 2);
             warnings.logNews();
-            final long inCall = parts.baton.call();
-            warnings.lookAtCompletions(inCall == Baton.FREE && loop.isInUserCode(), loop);
-            final long seen = inCall == Baton.FREE ? -cycle.forces().underWay() : inCall;
+            final long inCall = parts.loopOwner.call();
+            warnings.lookAtCompletions(inCall == LoopOwner.FREE && loop.isInUserCode(), loop);
+            final long seen = inCall == LoopOwner.FREE ? -cycle.forces().underWay() : inCall;
             if (seen != call) {
                 call = seen;
                 sinceNs = System.nanoTime();
                 looks = 0;
-            } else if (seen != Baton.FREE && ++looks >= 2 && System.nanoTime() - sinceNs >= patienceNs
-                && (seen > 0 ? parts.baton.take(seen) : cycle.forces().take(-seen))) {
+            } else if (seen != LoopOwner.FREE && ++looks >= 2 && System.nanoTime() - sinceNs >= patienceNs
+                && (seen > 0 ? parts.loopOwner.take(seen) : cycle.forces().take(-seen))) {
                 final NodeThread former = loop;
                 loop = first.isCurrent() ? first : second;
                 Thread.currentThread().setName(name + "-loop");

@@ -41,7 +41,7 @@ import io.balsa.raft.internal.identity.HandshakeTimers;
 import io.balsa.raft.internal.identity.Introduction;
 import io.balsa.raft.internal.identity.PeerAddresses;
 import io.balsa.raft.internal.identity.Registrar;
-import io.balsa.raft.internal.identity.Seats;
+import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.identity.Upgrades;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.peer.DeferredAppends;
@@ -62,7 +62,7 @@ import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.internal.thread.Alarm;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.internal.thread.VirtualLoop;
 import io.balsa.raft.spi.BufferGrowth;
@@ -131,7 +131,7 @@ public final class Wiring<R> {
     final Streams streams;
     final ForwardedEntries forwarded;
     final PeerChanges peerChanges;
-    public final Baton baton = new Baton();
+    public final LoopOwner loopOwner = new LoopOwner();
     final NodeEvents events = new NodeEvents();
     /** When the present cycle began; {@code DutyCycle} sets it. */
     long nowNs;
@@ -190,7 +190,7 @@ public final class Wiring<R> {
         // The state machine and its snapshots.
         offLoop = new OffLoop(offLoopExecutor);
         if (offLoopExecutor instanceof VirtualStandby standby) {
-            standby.watch(new VirtualLoop(baton));
+            standby.watch(new VirtualLoop(loopOwner));
         }
         snapshots = new Snapshots(onDisk.isPresent() ? config.withSnapshots(0, config.keepLogBytes()) : config, log,
             storage.snapshots(), offLoop.new Lane(), events);
@@ -198,7 +198,7 @@ public final class Wiring<R> {
         stages = applyClock == null || offLoopExecutor instanceof VirtualStandby ? Stages.withoutClock()
             : new Stages(applyClock);
         looks = new Looks(config.maxPending());
-        applier = new Applier<>(log, storage.snapshots(), snapshots, looks, stateMachine, checks, baton,
+        applier = new Applier<>(log, storage.snapshots(), snapshots, looks, stateMachine, checks, loopOwner,
             clock, config.applyBudget().toNanos(), config.heartbeatInterval().toNanos() / 2);
         sender = new SnapshotSender(outbox, storage.snapshots(), snapshots, offLoop.new Lane(),
             links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
@@ -243,11 +243,11 @@ public final class Wiring<R> {
         final boolean isFounder = storage.upgradesByItself();
         final Upgrades upgrades = new Upgrades(config, core, log, links, credentials, isFounder);
         final String address = transport.addressOf(config.nodeId());
-        final Seats seats =
-            new Seats(core, configurations, links, credentials, config.electionTimeout().toNanos(), isFounder);
+        final StorageFence fence =
+            new StorageFence(core, configurations, links, credentials, config.electionTimeout().toNanos(), isFounder);
         // The store's id is random. The boot and the time tell copies of one directory apart.
         final long chance = StateHash.of(StateHash.of(identity.storeId(), storage.boot()), nowNs);
-        registrar = new Registrar(core, configurations, links, credentials, seats, addresses,
+        registrar = new Registrar(core, configurations, links, credentials, fence, addresses,
             new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades,
             Foundings.idOf(identity.clusterId(), chance));
         time = applier.call() instanceof TimedCall<R> call
@@ -299,11 +299,11 @@ public final class Wiring<R> {
             offLoop.new Lane(), Members.founding(config.members()));
         inbox =
             new Inbox(core, log, links, outbox, checks, trouble, receiver, sender, reads, time, storage, credentials,
-                new HandshakeReceiver(core, links, outbox, trouble, storage, credentials, seats, addresses,
+                new HandshakeReceiver(core, links, outbox, trouble, storage, credentials, fence, addresses,
                     configurations),
                 forwarded, deferred, leadership, passedOn, peerChanges);
         outbox.introduceItself(
-            new Introduction(core, configurations, credentials, seats, addresses, identity, recovers, address),
+            new Introduction(core, configurations, credentials, fence, addresses, identity, recovers, address),
             core::persistedIndex);
         handshakeTimers = new HandshakeTimers(core, configurations, links, outbox, trouble, addresses, transport,
             config.electionTimeout().toNanos());

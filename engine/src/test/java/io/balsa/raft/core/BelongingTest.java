@@ -21,13 +21,13 @@ class BelongingTest {
     private static final long TERM = 2;
     private static final long OTHER_STORE = 77;
 
-    private final Map<Seats.Place, Seats> said = new HashMap<>();
+    private final Map<Roster.Place, Roster> said = new HashMap<>();
 
     /** Servers 1, 2 and 3 vote; {@code storeOfThird} is the directory of server 3. */
-    record Naming(long storeOfThird) implements Seated {
+    record Naming(long storeOfThird) implements Rostered {
         @Override
-        public Seats seats() {
-            return Seats.of(1, 2, 3);
+        public Roster roster() {
+            return Roster.of(1, 2, 3);
         }
 
         @Override
@@ -60,7 +60,7 @@ class BelongingTest {
 
     /** The same, and entry 2, which is not known to be committed, names its own directory. */
     private Server namedInPlaceOfAnother() {
-        said.put(new Seats.Place(2, TERM), Seats.of(1, 2, 3));
+        said.put(new Roster.Place(2, TERM), Roster.of(1, 2, 3));
         return replaced().hears(append(1, TERM).after(1, TERM).entries(TERM));
     }
 
@@ -72,7 +72,7 @@ class BelongingTest {
     @DisplayName("a newcomer asks to join until its log names it as a voter; a founder never does")
     void aNewcomerAsksToJoinUntilItIsNamed() {
         assertFalse(server(3).core().belonging().asksToJoin());
-        said.put(new Seats.Place(1, TERM), Seats.of(1, 2, 3, 4));
+        said.put(new Roster.Place(1, TERM), Roster.of(1, 2, 3, 4));
         final Server s4 = server(4).of(4).foundedBy(3, said).hears(append(1, TERM));
         assertTrue(s4.core().belonging().asksToJoin());
         s4.hears(append(1, TERM).entries(TERM));

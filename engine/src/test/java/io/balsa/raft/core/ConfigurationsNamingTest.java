@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Which servers and directories the configurations of a log name, and which configuration is committed. */
 class ConfigurationsNamingTest {
     /** Server 1 votes, 2 voted before, 3 is to vote and 4 learns. */
-    private static final Seats ONE_OF_EACH = new Seats(new int[] {1}, new int[] {2}, new int[] {3}, new int[] {4}, 0);
+    private static final Roster ONE_OF_EACH = new Roster(new int[] {1}, new int[] {2}, new int[] {3}, new int[] {4}, 0);
 
     private final Configurations configurations = new Configurations(0, knowing(Map.of()));
 
@@ -25,10 +25,10 @@ class ConfigurationsNamingTest {
     @Test
     @DisplayName("a configuration is committed when the commit index reaches it, or when another one follows it")
     void whichOneIsKnownToBeCommitted() {
-        configurations.append(5, Seats.of(1, 2));
+        configurations.append(5, Roster.of(1, 2));
         assertEquals(0, configurations.committedIndex(4));
         assertEquals(5, configurations.committedIndex(5));
-        configurations.append(9, Seats.of(1, 2, 3));
+        configurations.append(9, Roster.of(1, 2, 3));
         assertEquals(5, configurations.committedIndex(0));
         assertEquals(5, configurations.committedIndex(8));
         assertEquals(9, configurations.committedIndex(9));
@@ -39,7 +39,7 @@ class ConfigurationsNamingTest {
     void theOneOfTheBaseIsCommitted() {
         configurations.resetTo(20, ONE_OF_EACH);
         assertEquals(20, configurations.committedIndex(0));
-        configurations.append(21, Seats.of(1));
+        configurations.append(21, Roster.of(1));
         assertSame(ONE_OF_EACH, configurations.at(configurations.committedIndex(0)));
     }
 
@@ -93,8 +93,8 @@ class ConfigurationsNamingTest {
         assertFalse(configurations.beginWithFounders());
     }
 
-    /** These seats, with the directories of only some servers known. */
-    private record WithStores(Seats seats, Map<Integer, Long> stores) implements Seated {
+    /** This roster, with the directories of only some servers known. */
+    private record WithStores(Roster roster, Map<Integer, Long> stores) implements Rostered {
         @Override
         public boolean knowsStoreOf(int server) {
             return stores.containsKey(server);
@@ -107,12 +107,12 @@ class ConfigurationsNamingTest {
 
         @Override
         public Configuration joint() {
-            return new WithStores(seats.joint(), stores);
+            return new WithStores(roster.joint(), stores);
         }
 
         @Override
         public Configuration settled() {
-            return new WithStores(seats.settled(), stores);
+            return new WithStores(roster.settled(), stores);
         }
     }
 }

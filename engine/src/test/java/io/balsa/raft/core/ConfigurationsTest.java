@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /** Which configuration counts as entries come, are truncated and are replaced by snapshots. */
 class ConfigurationsTest {
-    private final Seats founding = Seats.of(1);
-    private final Seats second = Seats.of(1, 2);
-    private final Seats third = Seats.of(1, 2, 3).with(4);
+    private final Roster founding = Roster.of(1);
+    private final Roster second = Roster.of(1, 2);
+    private final Roster third = Roster.of(1, 2, 3).with(4);
     private final Configurations configurations = new Configurations(0, founding);
 
     @Test

@@ -17,18 +17,18 @@ class GroupTest {
     private static final long HERE = 1;
     private static final long ELSEWHERE = 77;
     private static final Configuration FOUNDERS = new Founders(1, 2, 3);
-    private static final Seats NAMES_THIS = Seats.of(1, 2, 3);
+    private static final Roster NAMES_THIS = Roster.of(1, 2, 3);
     private static final Configuration NAMES_ANOTHER = new Detailed(NAMES_THIS, ELSEWHERE, Map.of());
-    private static final Seats LACKS_SELF = Seats.of(2, 3);
-    /** Unlike {@link Seats}, which knows the directory of every id, this names none. */
+    private static final Roster LACKS_SELF = Roster.of(2, 3);
+    /** Unlike {@link Roster}, which knows the directory of every id, this names none. */
     private static final Configuration NEVER_KNEW_SELF = new Founders(2, 3);
 
     private final Server shell = server(SELF);
     private RaftState state;
     private Rows rows;
 
-    /** Seats with priorities, and with any directory for server 1. */
-    private record Detailed(Seats seats, long storeOfSelf, Map<Integer, Integer> priorities) implements Seated {
+    /** Roster with priorities, and with any directory for server 1. */
+    private record Detailed(Roster roster, long storeOfSelf, Map<Integer, Integer> priorities) implements Rostered {
         @Override
         public boolean knowsStoreOf(int server) {
             return true;
@@ -36,7 +36,7 @@ class GroupTest {
 
         @Override
         public boolean isStoreOf(int server, long storeId) {
-            return server == SELF ? storeId == storeOfSelf : seats.isStoreOf(server, storeId);
+            return server == SELF ? storeId == storeOfSelf : roster.isStoreOf(server, storeId);
         }
 
         @Override
@@ -46,12 +46,12 @@ class GroupTest {
 
         @Override
         public Configuration joint() {
-            return new Detailed(seats.joint(), storeOfSelf, priorities);
+            return new Detailed(roster.joint(), storeOfSelf, priorities);
         }
 
         @Override
         public Configuration settled() {
-            return new Detailed(seats.settled(), storeOfSelf, priorities);
+            return new Detailed(roster.settled(), storeOfSelf, priorities);
         }
     }
 
@@ -99,9 +99,9 @@ class GroupTest {
     @DisplayName("when rows run out, one is taken from a server that no configuration of the log names")
     void onlyAStrangerLosesItsRow() {
         final Group group = group(NAMES_THIS);
-        group.append(1, Seats.of(1, 3));
+        group.append(1, Roster.of(1, 3));
         IntStream.range(100, 100 + Rows.MAX - 2).forEach(rows::give);
-        group.append(2, Seats.of(1, 3).with(4));
+        group.append(2, Roster.of(1, 3).with(4));
         assertEquals(-1, rows.rowOf(100));
         assertEquals(0, rows.rowOf(2), "an older configuration names it");
         assertEquals(1, rows.rowOf(3));
@@ -112,10 +112,10 @@ class GroupTest {
     @DisplayName("a server that only compacted configurations name is a stranger")
     void compactionMakesStrangers() {
         final Group group = group(NAMES_THIS);
-        group.append(1, Seats.of(1, 3));
+        group.append(1, Roster.of(1, 3));
         IntStream.range(100, 100 + Rows.MAX - 2).forEach(rows::give);
         group.compactTo(1);
-        group.append(2, Seats.of(1, 3).with(4));
+        group.append(2, Roster.of(1, 3).with(4));
         assertEquals(-1, rows.rowOf(2));
         assertEquals(2, rows.rowOf(100));
     }
@@ -123,7 +123,7 @@ class GroupTest {
     @Test
     @DisplayName("the voters of a higher priority than this server's are preferred; equal ones and learners are not")
     void votersOfAHigherPriorityArePreferred() {
-        final Group group = group(new Detailed(Seats.of(1, 2, 3, 4, 5).with(6), HERE,
+        final Group group = group(new Detailed(Roster.of(1, 2, 3, 4, 5).with(6), HERE,
             Map.of(1, 1, 2, 2, 3, 1, 4, 3, 6, 9)));
         assertTrue(group.hasPriority());
         assertEquals((1L << rows.rowOf(2)) | (1L << rows.rowOf(4)), group.preferredRows());
@@ -273,9 +273,9 @@ class GroupTest {
     @Test
     @DisplayName("a founding has grown once a configuration names the directory of another server")
     void aFoundingGrowsByAnotherDirectory() {
-        final Group group = group(new Founders(1), Seats.of(1));
+        final Group group = group(new Founders(1), Roster.of(1));
         assertFalse(group.mayHaveGrown());
-        group.append(2, Seats.of(1).with(2));
+        group.append(2, Roster.of(1).with(2));
         assertTrue(group.mayHaveGrown());
         group.onFoundedAlone();
         assertTrue(group.mayHaveGrown());
@@ -284,7 +284,7 @@ class GroupTest {
     @Test
     @DisplayName("a founding may have grown if its start is compacted away, unless this directory founded it alone")
     void compactionMayHideGrowth() {
-        final Group group = group(new Founders(1), Seats.of(1));
+        final Group group = group(new Founders(1), Roster.of(1));
         group.compactTo(1);
         assertTrue(group.mayHaveGrown());
         group.onFoundedAlone();

@@ -25,7 +25,7 @@ class HandOverStepsTest {
     private final Electorate electorate = new Electorate();
     private final Shell shell = new Shell();
     private final Group group = new Group(state, rows, peers, electorate,
-        new Configurations(0, Seats.of(1, 2, 3, 4).with(LEARNER).leasing(1)), new VotePromise(0), shell, 1);
+        new Configurations(0, Roster.of(1, 2, 3, 4).with(LEARNER).leasing(1)), new VotePromise(0), shell, 1);
     private final CatchUp catchUp = new CatchUp(log, rows, peers, TIMEOUT_NS);
     private final Lease lease =
         new Lease(state, log, rows, peers, electorate, group, new Rounds(rows, peers, electorate, TIMEOUT_NS), shell);

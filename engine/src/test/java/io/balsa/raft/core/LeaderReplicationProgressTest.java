@@ -39,7 +39,7 @@ class LeaderReplicationProgressTest {
     private LeaderReplication leaderOfFourEntries() {
         log.recovered(1, 1, 4);
         final Electorate electorate = new Electorate();
-        final Group group = new Group(state, rows, peers, electorate, new Configurations(0, Seats.of(1, 2)),
+        final Group group = new Group(state, rows, peers, electorate, new Configurations(0, Roster.of(1, 2)),
             new VotePromise(0), transport, 1);
         return new LeaderReplication(state, log, peers, electorate, group, transport,
             new Settings(1, new int[] {2}, 300, 50, 15, 5_000, false, false, false, true, false, false, false));
@@ -215,7 +215,7 @@ class LeaderReplicationProgressTest {
     @DisplayName("a server that comes after the election is probed at the end of the log and sent a heartbeat, at once")
     void aNewcomerIsProbedAtOnce() {
         final Server leader = server(1).withNoOp().leadingTerm(2).persists().hears(ack(2, 1), ack(3, 1));
-        leader.changesTo(Seats.of(1, 2, 3).with(4)).saysAmongOthers("to 4: append, term 2, prev 2/2, commit 1 []")
+        leader.changesTo(Roster.of(1, 2, 3).with(4)).saysAmongOthers("to 4: append, term 2, prev 2/2, commit 1 []")
             .saysAmongOthers("to 4: append, term 2, prev 0/0, commit 1 []");
         leader.forgets().waits(1).doesNotSay("to 4");
     }

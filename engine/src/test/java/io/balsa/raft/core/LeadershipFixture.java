@@ -27,8 +27,8 @@ final class LeadershipFixture extends IgnoredEffects {
     private final Commitment commitment;
     private long newestRound;
 
-    /** Seats with a voter of higher priority and a server whose directory is not known; 0 for none. */
-    record Marked(Seats seats, int favourite, int unknown) implements Seated {
+    /** Roster with a voter of higher priority and a server whose directory is not known; 0 for none. */
+    record Marked(Roster roster, int favourite, int unknown) implements Rostered {
         @Override
         public boolean knowsStoreOf(int server) {
             return server != unknown;
@@ -36,7 +36,7 @@ final class LeadershipFixture extends IgnoredEffects {
 
         @Override
         public boolean isStoreOf(int server, long storeId) {
-            return server == unknown || seats.isStoreOf(server, storeId);
+            return server == unknown || roster.isStoreOf(server, storeId);
         }
 
         @Override
@@ -46,12 +46,12 @@ final class LeadershipFixture extends IgnoredEffects {
 
         @Override
         public Configuration joint() {
-            return new Marked(seats.joint(), favourite, unknown);
+            return new Marked(roster.joint(), favourite, unknown);
         }
 
         @Override
         public Configuration settled() {
-            return new Marked(seats.settled(), favourite, unknown);
+            return new Marked(roster.settled(), favourite, unknown);
         }
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** How a leadership begins and ends, and when a leader hands over by itself. */
 class LeadershipTest {
-    private static final Seats THREE = Seats.of(1, 2, 3);
+    private static final Roster THREE = Roster.of(1, 2, 3);
     private static final int BEATS_PER_TIMEOUT = (int) (TIMEOUT_NS / HEARTBEAT_NS);
 
     /** Server 2 has the higher priority and says that it is ready. */
@@ -66,7 +66,7 @@ class LeadershipTest {
     @Test
     @DisplayName("a removed leader that nobody replaces takes no commands, and steps down after two election timeouts")
     void aRemovedLeaderStepsDownAfterTwoTimeouts() {
-        final LeadershipFixture leader = new LeadershipFixture(Seats.of(2, 3)).beats(1, 2, 3);
+        final LeadershipFixture leader = new LeadershipFixture(Roster.of(2, 3)).beats(1, 2, 3);
         final long overdueNs = leader.nowNs + 2 * TIMEOUT_NS;
         for (int beat = 1; beat < 2 * BEATS_PER_TIMEOUT; beat++) {
             assertTrue(leader.beats(1, 2, 3).leadership.isLeaving());
@@ -82,7 +82,7 @@ class LeadershipTest {
         final LeadershipFixture staying = new LeadershipFixture(THREE.leasing(200)).beats(1, 2, 3);
         assertTrue(staying.leadership.handOver(2, staying.nowNs));
         assertEquals(2, staying.beats(10, 2, 3).log.lastIndex());
-        final LeadershipFixture removed = new LeadershipFixture(Seats.of(2, 3).leasing(200)).beats(11, 2, 3);
+        final LeadershipFixture removed = new LeadershipFixture(Roster.of(2, 3).leasing(200)).beats(11, 2, 3);
         assertEquals(RaftState.NOBODY, removed.leadership.successor());
         assertEquals(1, removed.log.lastIndex());
     }

@@ -19,8 +19,8 @@ class LeaseEndTest {
 
     /** Server 1 leads term 2. Entry 1 gives the group its lease, and no peer has acknowledged the no-op, entry 2. */
     private static Server elected(int voters, long leaseMs) {
-        final Seats seats = Seats.of(IntStream.rangeClosed(1, voters).toArray()).leasing(leaseMs);
-        final Map<Seats.Place, Seats> said = new HashMap<>(Map.of(new Seats.Place(1, 1), seats));
+        final Roster roster = Roster.of(IntStream.rangeClosed(1, voters).toArray()).leasing(leaseMs);
+        final Map<Roster.Place, Roster> said = new HashMap<>(Map.of(new Roster.Place(1, 1), roster));
         final Server server = server(1).of(voters).foundedBy(voters, said).withLogTerms(1).withNoOp();
         return server.goesOnAtOnce().wasHeldUpFor(LEASE_MS).leadingTerm(2).persists();
     }

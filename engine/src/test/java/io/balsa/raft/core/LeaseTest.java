@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 class LeaseTest {
     private static final long LEASE_MS = 200;
     private static final long MS = 1_000_000;
-    private static final Seats PLAIN = Seats.of(1, 2, 3);
-    private static final Seats LEASED = PLAIN.leasing(LEASE_MS);
+    private static final Roster PLAIN = Roster.of(1, 2, 3);
+    private static final Roster LEASED = PLAIN.leasing(LEASE_MS);
 
-    private final Map<Seats.Place, Seats> said = new HashMap<>(Map.of(new Seats.Place(1, 1), LEASED));
+    private final Map<Roster.Place, Roster> said = new HashMap<>(Map.of(new Roster.Place(1, 1), LEASED));
 
     private Server member(int id) {
         return server(id).foundedBy(3, said).withLogTerms(1);
@@ -82,7 +82,7 @@ class LeaseTest {
 
     @Test
     void aServerWithAShortTimeoutDoesNotCampaignWithinItsPromise() {
-        said.put(new Seats.Place(1, 1), PLAIN.leasing(2 * TIMEOUT_MS));
+        said.put(new Roster.Place(1, 1), PLAIN.leasing(2 * TIMEOUT_MS));
         final Server voter = later(following(member(2)), 2 * TIMEOUT_MS - 1).hasRole(Role.FOLLOWER);
         assertEquals(MS, voter.restNs());
         later(voter, 1).hasRole(Role.CANDIDATE);
@@ -112,7 +112,7 @@ class LeaseTest {
 
     @Test
     void aShorterLeaseDoesNotShortenAPromise() {
-        said.put(new Seats.Place(2, 1), PLAIN);
+        said.put(new Roster.Place(2, 1), PLAIN);
         final Server voter = following(member(2)).hears(append(1, 1).after(1, 1).entries(1));
         assertFalse(votes(later(voter, LEASE_MS - 1), 2));
     }

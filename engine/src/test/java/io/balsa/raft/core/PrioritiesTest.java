@@ -29,15 +29,15 @@ class PrioritiesTest {
     private boolean othersAnswer = true;
 
     /** Voters 1, 2 and 3 with these priorities. */
-    private record Ranks(List<Integer> ranks) implements Seated {
+    private record Ranks(List<Integer> ranks) implements Rostered {
         @Override
         public int priorityOf(int server) {
             return ranks.get(server - 1);
         }
 
         @Override
-        public Seats seats() {
-            return Seats.of(1, 2, 3);
+        public Roster roster() {
+            return Roster.of(1, 2, 3);
         }
 
         @Override

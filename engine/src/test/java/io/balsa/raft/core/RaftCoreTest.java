@@ -26,7 +26,7 @@ class RaftCoreTest {
     private static final long MS = 1_000_000;
     private static final long TIMEOUT = TIMEOUT_MS * MS;
 
-    private final Map<Seats.Place, Seats> said = new HashMap<>();
+    private final Map<Roster.Place, Roster> said = new HashMap<>();
 
     /** Server 1 leads term 2, and all three hold its no-op. */
     private static Server leader() {
@@ -176,14 +176,14 @@ class RaftCoreTest {
         core.onVote(1, 1, true, false, TIMEOUT);
         core.onPersisted(1, 1);
         core.onAppendSuccess(1, 1, TIMEOUT, 1, 1, true, TIMEOUT);
-        assertEquals(2, core.administration().change(Seats.of(1, 2, 3).with(4), TIMEOUT));
+        assertEquals(2, core.administration().change(Roster.of(1, 2, 3).with(4), TIMEOUT));
     }
 
     @Test
     @DisplayName("a configuration is dropped when the log has dropped the entry of the next one")
     void compactionDropsOldConfigurations() {
-        final Configurations configurations = new Configurations(0, Seats.of(1, 2, 3).with(4));
-        configurations.append(2, Seats.of(1, 2, 3));
+        final Configurations configurations = new Configurations(0, Roster.of(1, 2, 3).with(4));
+        configurations.append(2, Roster.of(1, 2, 3));
         final LogTerms log = new LogTerms();
         log.recovered(1, 1, 3);
         final RaftCore core = new RaftCore(settings(1, 2, 3), new Rows(2, 3), configurations, 1, RaftState.NOBODY,
@@ -218,7 +218,7 @@ class RaftCoreTest {
         following(server(2)).hears(call).hasRole(Role.CANDIDATE);
         following(server(2)).hears(new Message.TimeoutNow(1, 2, 1, 2)).saysNothing();
         following(server(2).asNonVoter()).hears(call).saysNothing();
-        said.put(new Seats.Place(1, 1), Seats.of(1, 3));
+        said.put(new Roster.Place(1, 1), Roster.of(1, 3));
         following(server(2).foundedBy(3, said)).hears(call).saysNothing();
     }
 
@@ -227,7 +227,7 @@ class RaftCoreTest {
     void aDroppedLeaseNeedsANewRound() {
         final Server leader = leader();
         assertEquals(0, leader.core().leaseNs());
-        leader.changesTo(Seats.of(1, 2, 3).leasing(200)).persists().hears(ack(2, 2)).committed(2);
+        leader.changesTo(Roster.of(1, 2, 3).leasing(200)).persists().hears(ack(2, 2)).committed(2);
         assertEquals(200 * MS, leader.core().leaseNs());
         assertTrue(leader.core().leaseEndNs() > leader.nowNs());
         leader.core().dropLease();
@@ -276,7 +276,7 @@ class RaftCoreTest {
         assertRefusedWithinAnInput(core -> core.onLoss(2, 0, 0));
         assertRefusedWithinAnInput(core -> core.onMember(2, 0, 0, true, false));
         assertRefusedWithinAnInput(core -> core.onReadmission(2, 0, 0, 0));
-        assertRefusedWithinAnInput(core -> core.administration().change(Seats.of(1, 2, 3), 0));
+        assertRefusedWithinAnInput(core -> core.administration().change(Roster.of(1, 2, 3), 0));
     }
 
     /** The input is taken between two others, and refused while a campaign draws its next timeout. */

@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 
 /** What each step of a change waits for, and how long a removed server is still sent the log (thesis §4). */
 class ReconfigurationStepsTest {
-    private static final Seats THREE = Seats.of(1, 2, 3);
-    private static final Seats GROWING = THREE.to(1, 2, 3, 4);
+    private static final Roster THREE = Roster.of(1, 2, 3);
+    private static final Roster GROWING = THREE.to(1, 2, 3, 4);
 
     /** It has committed its no-op, entry 1. */
-    private static LeadershipFixture leaderOf(Seats seats) {
-        return new LeadershipFixture(seats).beats(1, 2, 3);
+    private static LeadershipFixture leaderOf(Roster roster) {
+        return new LeadershipFixture(roster).beats(1, 2, 3);
     }
 
-    /** The roll call for this change has passed, and its first entry is entry 2. */
+    /** The quorum probe for this change has passed, and its first entry is entry 2. */
     private static LeadershipFixture leaderThatBegan(Configuration wanted) {
         final LeadershipFixture leader = leaderOf(THREE);
         assertEquals(NOT_NOW, leader.change(wanted));
@@ -53,12 +53,12 @@ class ReconfigurationStepsTest {
     @DisplayName("only the leader itself writes a joint phase: a caller may not name outgoing voters")
     void aCallerMayNotNameOutgoingVoters() {
         final LeadershipFixture leader = leaderOf(THREE);
-        assertThrows(SafetyViolation.class, () -> leader.change(Seats.of(1, 2).to(1, 2, 3).joint()));
+        assertThrows(SafetyViolation.class, () -> leader.change(Roster.of(1, 2).to(1, 2, 3).joint()));
     }
 
     @Test
-    @DisplayName("a change that keeps the next voters, or calls them off, needs no roll call; other next voters do")
-    void onlyOtherNextVotersNeedARollCall() {
+    @DisplayName("a change that keeps the next voters, or calls them off, needs no quorum probe; other next voters do")
+    void onlyOtherNextVotersNeedAProbe() {
         final LeadershipFixture leader = leaderThatBegan(GROWING).beats(1, 2, 3);
         assertEquals(3, leader.change(GROWING.with(5)));
         assertEquals(NOT_NOW, leader.beats(1, 2, 3).change(THREE.to(1, 2, 3, 5)));
@@ -66,8 +66,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a roll call that its caller gave up does not serve a later change")
-    void anAbandonedRollCallServesNoLaterChange() {
+    @DisplayName("a quorum probe that its caller gave up does not serve a later change")
+    void anAbandonedProbeServesNoLaterChange() {
         final LeadershipFixture leader = leaderOf(THREE);
         assertEquals(NOT_NOW, leader.change(GROWING));
         assertEquals(NOT_NOW, leader.beats(1, 2, 3).change(GROWING));
@@ -75,8 +75,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a roll call of an earlier term does not serve a new leader")
-    void aRollCallEndsWithItsTerm() {
+    @DisplayName("a quorum probe of an earlier term does not serve a new leader")
+    void aProbeEndsWithItsTerm() {
         final LeadershipFixture leader = leaderOf(THREE);
         assertEquals(NOT_NOW, leader.change(GROWING));
         assertEquals(NOT_NOW, leader.isElected().waits(0).hears(2, 3).change(GROWING));
@@ -135,7 +135,7 @@ class ReconfigurationStepsTest {
     @Test
     @DisplayName("a leader that adds itself along with a newcomer waits only for that one")
     void aLeaderDoesNotWaitForItself() {
-        final LeadershipFixture leader = new LeadershipFixture(Seats.of(2, 3).to(1, 2, 3, 4));
+        final LeadershipFixture leader = new LeadershipFixture(Roster.of(2, 3).to(1, 2, 3, 4));
         assertVoters(leader.beats(3, 2, 3), 2, 3);
         assertVoters(leader.beats(3, 2, 3, 4), 1, 2, 3, 4);
     }

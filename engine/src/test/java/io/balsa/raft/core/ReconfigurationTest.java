@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who decides, and how that changes (thesis §4). The golden transcripts in {@code scenarios} play it as a whole. */
 class ReconfigurationTest {
-    private final Map<Seats.Place, Seats> said = new HashMap<>();
+    private final Map<Roster.Place, Roster> said = new HashMap<>();
 
     /** Server 1 leads 2 and 3, and has committed its no-op; 4 and 5 are there and belong to nobody. */
     private Server leader() {
@@ -31,7 +31,7 @@ class ReconfigurationTest {
     }
 
     private static void assertVoters(Server server, int... voters) {
-        assertTrue(Arrays.equals(voters, server.seats().voters()), () -> server.seats().toString());
+        assertTrue(Arrays.equals(voters, server.roster().voters()), () -> server.roster().toString());
     }
 
     @Test
@@ -42,7 +42,7 @@ class ReconfigurationTest {
         final Server leader = leader().changesTo(1, 2);
         assertVoters(leader, 1, 2);
         leader.forgets().changesTo(2, 3).says("not now");
-        assertEquals(RaftCore.NOT_LEADER, server(2).core().administration().change(Seats.of(1, 2, 3).to(1), 0));
+        assertEquals(RaftCore.NOT_LEADER, server(2).core().administration().change(Roster.of(1, 2, 3).to(1), 0));
     }
 
     @Test
@@ -50,19 +50,19 @@ class ReconfigurationTest {
     void noOtherVotersWithoutAJointPhase() {
         final Server leader = leader();
         assertThrows(SafetyViolation.class,
-            () -> leader.core().administration().change(Seats.of(1, 2), leader.nowNs()));
+            () -> leader.core().administration().change(Roster.of(1, 2), leader.nowNs()));
     }
 
     @Test
     @DisplayName("also one server leaves or joins by way of a joint phase")
     void oneServerLeavesByWayOfAJointPhase() {
-        assertEquals("voters 1 2, before: 1 2 3", leader().changesTo(1, 2).seats().toString());
+        assertEquals("voters 1 2, before: 1 2 3", leader().changesTo(1, 2).roster().toString());
     }
 
     @Test
     @DisplayName("a configuration counts from when it is appended, committed or not, until its entry is truncated")
     void aConfigurationCountsWhileItsEntryIsThere() {
-        said.put(new Seats.Place(1, 2), Seats.of(1, 2, 3, 4, 5));
+        said.put(new Roster.Place(1, 2), Roster.of(1, 2, 3, 4, 5));
         final Server follower = server(2).of(5).foundedBy(3, said).hears(append(1, 2).entries(2));
         follower.waits(TIMEOUT_MS).hears(grant(3, 3)).hasRole(Role.CANDIDATE); // two of five
         follower.hears(append(3, 3).entries(3)).waits(TIMEOUT_MS).hears(grant(3, 4)).hasRole(Role.LEADER);
@@ -71,14 +71,14 @@ class ReconfigurationTest {
     @Test
     @DisplayName("what a server without a vote holds is not committed by that")
     void whatALearnerHoldsDoesNotCount() {
-        final Server leader = leader().changesTo(Seats.of(1, 2, 3).with(4, 5)).persists();
+        final Server leader = leader().changesTo(Roster.of(1, 2, 3).with(4, 5)).persists();
         leader.hears(ack(4, 2), ack(5, 2)).committed(1).hears(ack(2, 2)).committed(2);
     }
 
     @Test
     @DisplayName("what a server without a vote grants is none")
     void whatALearnerGrantsIsNoVote() {
-        said.put(new Seats.Place(1, 1), Seats.of(1, 2, 3).with(4, 5));
+        said.put(new Roster.Place(1, 1), Roster.of(1, 2, 3).with(4, 5));
         final Server candidate = server(1).of(5).foundedBy(3, said).withLogTerms(1).waits(TIMEOUT_MS);
         candidate.hears(grant(4, 2), grant(5, 2)).hasRole(Role.CANDIDATE).hears(grant(2, 2)).hasRole(Role.LEADER);
     }
@@ -118,7 +118,7 @@ class ReconfigurationTest {
     @Test
     @DisplayName("a voter that was wiped and starts as a newcomer gets no vote by what its former directory had")
     void aWipedVoterHasNoVote() {
-        said.put(new Seats.Place(1, 2), Seats.of(1, 2, 3));
+        said.put(new Roster.Place(1, 2), Roster.of(1, 2, 3));
         final Server wiped = server(3).foundedBy(3, said).wiped().hears(append(1, 2).entries(2)).persists().forgets();
         wiped.hears(requestVote(2, 3, 1, 2)).says("follow nobody", "persist term 3", "to 2: vote denied, term 3");
     }
@@ -163,7 +163,7 @@ class ReconfigurationTest {
     }
 
     @Test
-    @DisplayName("a server that answered early in a long roll call must still answer at its end")
+    @DisplayName("a server that answered early in a long quorum probe must still answer at its end")
     void anEarlyAnswerDoesNotLast() {
         final Server leader = leader().isAskedFor(2, 3).hears(ack(3, 1));
         leader.waits(HEARTBEAT_MS).waits(HEARTBEAT_MS).waits(HEARTBEAT_MS).hears(ack(2, 1));
@@ -186,7 +186,7 @@ class ReconfigurationTest {
         leader.waits(1).hears(ack(4, 2).ofNonVoter()); // this round was long
         assertVoters(leader, 1, 2, 3);
         leader.waits(1).hears(ack(4, 2).ofNonVoter());
-        assertVoters(leader, 1, 2, 3); // the roll call has begun
+        assertVoters(leader, 1, 2, 3); // the quorum probe has begun
         assertVoters(leader.hears(ack(2, 2)), 1, 2, 3);
         assertVoters(leader.hears(ack(4, 2).ofNonVoter()), 1, 2, 3, 4);
     }
@@ -244,7 +244,7 @@ class ReconfigurationTest {
     @DisplayName("a rebuilt server is readmitted with the newest configuration, which says whose directory counts")
     void aRebuiltServerMustHoldTheNewestConfiguration() {
         final Server leader = leader().hears(ack(3, 0).ofNonVoter());
-        leader.changesTo(Seats.of(1, 2, 3).with(4)).persists().forgets();
+        leader.changesTo(Roster.of(1, 2, 3).with(4)).persists().forgets();
         leader.waits(HEARTBEAT_MS).doesNotSay("to 3: " + new Message.Readmission(1, 2, 2)).hears(ack(2, 2));
         leader.waits(HEARTBEAT_MS).saysAmongOthers("to 3: " + new Message.Readmission(1, 2, 2));
     }
@@ -289,21 +289,21 @@ class ReconfigurationTest {
     @DisplayName("a snapshot that takes the place of the log says who belongs to the group")
     void aSnapshotSaysWhoBelongsToTheGroup() {
         final Server away = server(3).foundedBy(3, said).hears(append(1, 2));
-        away.core().onSnapshotInstalled(7, 2, 6, Seats.of(1, 2, 4));
+        away.core().onSnapshotInstalled(7, 2, 6, Roster.of(1, 2, 4));
         assertVoters(away, 1, 2, 4);
         away.waits(10 * TIMEOUT_MS).hasRole(Role.FOLLOWER);
-        away.core().onSnapshotInstalled(5, 1, 0, Seats.of(1, 2, 3)); // an older one, late
+        away.core().onSnapshotInstalled(5, 1, 0, Roster.of(1, 2, 3)); // an older one, late
         assertVoters(away, 1, 2, 4);
     }
 
     @Test
     @DisplayName("a snapshot's configuration counts in place of one that another leader wrote under the same index")
     void aSnapshotsConfigurationCountsInPlaceOfAnotherLeaders() {
-        said.put(new Seats.Place(2, 2), Seats.of(1, 2, 3, 4));
+        said.put(new Roster.Place(2, 2), Roster.of(1, 2, 3, 4));
         final Server away = server(3).of(5).foundedBy(3, said).hears(append(1, 2).entries(2, 2));
         assertVoters(away, 1, 2, 3, 4);
         assertTrue(away.core().onInstallSnapshot(1, 3, away.nowNs()));
-        away.core().onSnapshotInstalled(7, 3, 2, Seats.of(1, 2, 4));
+        away.core().onSnapshotInstalled(7, 3, 2, Roster.of(1, 2, 4));
         away.waits(10 * TIMEOUT_MS).hasRole(Role.FOLLOWER);
     }
 

@@ -19,7 +19,7 @@ class RolesTest {
     private long nowNs;
 
     /** Servers 1, 2 and 3 vote for ever, and only this one has a priority. */
-    record Favouring(int favourite) implements Seated {
+    record Favouring(int favourite) implements Rostered {
         /** The core of server 1 in this group, at time 0. */
         RaftCore core() {
             final Settings settings = new Settings(1, new int[] {2, 3}, TIMEOUT, TIMEOUT / 6, TIMEOUT / 20,
@@ -34,8 +34,8 @@ class RolesTest {
         }
 
         @Override
-        public Seats seats() {
-            return Seats.of(1, 2, 3);
+        public Roster roster() {
+            return Roster.of(1, 2, 3);
         }
 
         @Override

@@ -78,7 +78,7 @@ final class Scenario {
     }
 
     private void group(int size, List<String> rules) {
-        final Map<Seats.Place, Seats> said = new HashMap<>();
+        final Map<Roster.Place, Roster> said = new HashMap<>();
         for (int id = 1; id <= size; id++) {
             final Server server = Server.server(id).of(size);
             for (final String rule : rules) {

@@ -38,7 +38,7 @@ final class Server implements Effects {
     private boolean joining;
     private long storeId;
     /** Shared by a group: what entries of its log say. */
-    private Map<Seats.Place, Seats> said = new HashMap<>();
+    private Map<Roster.Place, Roster> said = new HashMap<>();
     private boolean preVote;
     private boolean checkQuorum;
     private boolean noOp;
@@ -65,8 +65,8 @@ final class Server implements Effects {
     private Configurations configurations;
     private long nowNs = TimeUnit.SECONDS.toNanos(1);
     private final Map<Integer, Message> lastAcks = new TreeMap<>();
-    /** The change that waits for its roll call, or null. */
-    private Seats wanted;
+    /** The change that waits for its quorum probe, or null. */
+    private Roster wanted;
     private long newestRound;
     private long confirmedRound;
 
@@ -87,7 +87,7 @@ final class Server implements Effects {
     }
 
     /** Only the first so many belong to the group when it is founded; the others are newcomers. */
-    Server foundedBy(int servers, Map<Seats.Place, Seats> sharedBySaid) {
+    Server foundedBy(int servers, Map<Roster.Place, Roster> sharedBySaid) {
         founders = servers;
         said = sharedBySaid;
         voter = id <= servers;
@@ -240,9 +240,9 @@ final class Server implements Effects {
     private Configurations configurations() {
         final int all = founders == 0 ? members : founders;
         configurations =
-            new Configurations(0, id > all ? Seats.of() : Seats.of(IntStream.rangeClosed(1, all).toArray()));
+            new Configurations(0, id > all ? Roster.of() : Roster.of(IntStream.rangeClosed(1, all).toArray()));
         for (int index = 1; index <= written.size(); index++) {
-            final Seats entry = said.get(new Seats.Place(index, written.get(index - 1)));
+            final Roster entry = said.get(new Roster.Place(index, written.get(index - 1)));
             if (entry != null) {
                 configurations.append(index, entry);
             }
@@ -313,19 +313,19 @@ final class Server implements Effects {
         return this;
     }
 
-    /** It is asked for these voters, and ends the cycle. It goes on asking while the roll call is open. */
+    /** It is asked for these voters, and ends the cycle. It goes on asking while the quorum probe is open. */
     Server isAskedFor(int... voters) {
-        wanted = seats().to(voters);
+        wanted = roster().to(voters);
         return hears();
     }
 
-    /** As {@link #isAskedFor}, where each peer repeats its last acknowledgement for the roll call. */
+    /** As {@link #isAskedFor}, where each peer repeats its last acknowledgement for the quorum probe. */
     Server changesTo(int... voters) {
-        return changesTo(seats().to(voters));
+        return changesTo(roster().to(voters));
     }
 
-    Server changesTo(Seats seats) {
-        wanted = seats;
+    Server changesTo(Roster roster) {
+        wanted = roster;
         hears();
         return wanted == null ? this : hears(lastAcks.values().toArray(Message[]::new));
     }
@@ -355,9 +355,9 @@ final class Server implements Effects {
     }
 
     /** The newest configuration of its log. */
-    Seats seats() {
+    Roster roster() {
         core();
-        return (Seats) configurations.newest();
+        return (Roster) configurations.newest();
     }
 
     /** It is asked to have another one lead, the best there is for -1, and ends the cycle. */
@@ -370,8 +370,8 @@ final class Server implements Effects {
     }
 
     /** What the entry of this index and term says of the group; null for nearly all. */
-    Seats said(long index, long term) {
-        return said.get(new Seats.Place(index, term));
+    Roster said(long index, long term) {
+        return said.get(new Roster.Place(index, term));
     }
 
     /** Its disk forces everything written so far; it is told in the next cycle. */
@@ -615,7 +615,7 @@ final class Server implements Effects {
 
     @Override
     public void appendConfiguration(long index, long term, Configuration configuration) {
-        said.put(new Seats.Place(index, term), (Seats) configuration);
+        said.put(new Roster.Place(index, term), (Roster) configuration);
         written.add(term);
         unforced = true;
         assertEquals(written.size(), index);
@@ -636,7 +636,7 @@ final class Server implements Effects {
     public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean isPreVote,
                                 boolean handOver) {
         send(to, new Message.VoteRequest(id, term, lastLogIndex, lastLogTerm, isPreVote, handOver,
-            seats().decides(to)));
+            roster().decides(to)));
     }
 
     @Override

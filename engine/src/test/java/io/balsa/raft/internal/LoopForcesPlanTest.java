@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.reflect.Proxy;
 import java.util.stream.IntStream;
 
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.spi.RaftLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class LoopForcesPlanTest {
     private long nowNs = MS;
     private final RaftLog quickLog = (RaftLog) Proxy.newProxyInstance(RaftLog.class.getClassLoader(),
         new Class<?>[] {RaftLog.class}, (log, method, arguments) -> method.getName().equals("isBatchQuick"));
-    private final LoopForces forces = new LoopForces(quickLog, new Baton(), HEARTBEAT_NS, () -> nowNs);
+    private final LoopForces forces = new LoopForces(quickLog, new LoopOwner(), HEARTBEAT_NS, () -> nowNs);
 
     @BeforeEach
     void allow() {

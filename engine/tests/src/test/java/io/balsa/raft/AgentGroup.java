@@ -22,7 +22,7 @@ import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.StateChecks;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.SimSnapshots;
@@ -105,8 +105,8 @@ final class AgentGroup {
 
     /** Makes the call of the state machine that this node is in last so long. It loses the loop, and the group runs. */
     void callIsAway(int id, long millis, Runnable afterEachCycle) {
-        final Baton baton = parts(id).baton;
-        assertTrue(baton.take(baton.call()));
+        final LoopOwner loopOwner = parts(id).loopOwner;
+        assertTrue(loopOwner.take(loopOwner.call()));
         for (long cycles = millis * 1_000_000 / CYCLE_NS; cycles > 0; cycles--) {
             applyNs[id - 1] += CYCLE_NS;
             cycle();

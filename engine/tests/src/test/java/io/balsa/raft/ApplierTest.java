@@ -16,7 +16,7 @@ import io.balsa.raft.internal.call.Slots;
 import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.Stages;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -49,7 +49,7 @@ class ApplierTest {
                 applier.commitTo(commitWhileApplying);
             }
             return index;
-        }, AgentGroup.noChecks(1), new Baton(), () -> nowNs, budgetNs, Long.MAX_VALUE);
+        }, AgentGroup.noChecks(1), new LoopOwner(), () -> nowNs, budgetNs, Long.MAX_VALUE);
         applier.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
             new Stages(() -> 0), null));
         return applier;
@@ -115,7 +115,7 @@ class ApplierTest {
                 }
                 applied.add(index);
                 return index;
-            }, AgentGroup.noChecks(1), new Baton(), () -> 0, 1_000, Long.MAX_VALUE);
+            }, AgentGroup.noChecks(1), new LoopOwner(), () -> 0, 1_000, Long.MAX_VALUE);
         broken.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
             new Stages(() -> 0), null));
         broken.commitTo(3);
@@ -128,16 +128,16 @@ class ApplierTest {
     @Test
     void aLongCallThatTheWatchingThreadDidNotSeeWasAPauseOfTheProcess() {
         logOf(2);
-        final Baton baton = new Baton();
-        baton.watch();
+        final LoopOwner loopOwner = new LoopOwner();
+        loopOwner.watch();
         final Applier<Long> watched =
             new Applier<>(log, store, snapshots, new Looks(1), (index, term, command, offset, length) -> {
                 nowNs += 1_000;
                 if (index == 2) {
-                    baton.take(baton.call());
+                    loopOwner.take(loopOwner.call());
                 }
                 return index;
-            }, AgentGroup.noChecks(1), baton, () -> nowNs, 1, 100);
+            }, AgentGroup.noChecks(1), loopOwner, () -> nowNs, 1, 100);
         watched.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
             new Stages(() -> 0), null));
         watched.commitTo(2);
@@ -151,14 +151,14 @@ class ApplierTest {
     }
 
     /** Has a thread that watches, and a budget of a millisecond. All commands are committed. */
-    private Applier<Long> watched(Baton baton, int commands, LongConsumer inApply) {
+    private Applier<Long> watched(LoopOwner loopOwner, int commands, LongConsumer inApply) {
         logOf(commands);
-        baton.watch();
+        loopOwner.watch();
         applier = new Applier<>(log, store, snapshots, new Looks(1), (index, term, command, offset, length) -> {
             applied.add(index);
             inApply.accept(index);
             return index;
-        }, AgentGroup.noChecks(1), baton, () -> {
+        }, AgentGroup.noChecks(1), loopOwner, () -> {
             clockReadings++;
             return nowNs;
         }, MILLI_NS, 25 * MILLI_NS);
@@ -170,22 +170,22 @@ class ApplierTest {
 
     @Test
     void shortCommandsShareTheirReadingsOfTheClock() {
-        assertEquals(1_000, watched(new Baton(), 1_000, index -> nowNs++).doWork());
+        assertEquals(1_000, watched(new LoopOwner(), 1_000, index -> nowNs++).doWork());
         assertTrue(clockReadings < 150, clockReadings + " readings");
     }
 
     @Test
     void longCommandsAreTimedOneByOne() {
-        assertEquals(4, watched(new Baton(), 100, index -> nowNs += MILLI_NS / 4).doWork());
+        assertEquals(4, watched(new LoopOwner(), 100, index -> nowNs += MILLI_NS / 4).doWork());
     }
 
     @Test
     void aLookOfTheWatchingThreadEndsALapOfCommandsThatHaveTurnedSlow() {
-        final Baton baton = new Baton();
-        assertEquals(100, watched(baton, 200, index -> {
+        final LoopOwner loopOwner = new LoopOwner();
+        assertEquals(100, watched(loopOwner, 200, index -> {
             if (index >= 100) {
                 nowNs += 20 * MILLI_NS;
-                baton.call();
+                loopOwner.call();
             }
         }).doWork());
         assertEquals(RaftStatus.SlowApplies.NONE, applier.status());
@@ -193,11 +193,11 @@ class ApplierTest {
 
     @Test
     void aThreadThatLosesTheLoopInTheMiddleOfARunAppliesAndFinishesNothingMore() {
-        final Baton baton = new Baton();
-        assertEquals(Applier.LOOP_IS_GONE, watched(baton, 200, index -> {
+        final LoopOwner loopOwner = new LoopOwner();
+        assertEquals(Applier.LOOP_IS_GONE, watched(loopOwner, 200, index -> {
             if (index == 100) {
                 nowNs += 30 * MILLI_NS;
-                assertTrue(baton.take(baton.call()));
+                assertTrue(loopOwner.take(loopOwner.call()));
                 assertEquals(0, applier.doWork(), "the new owner waits for the call");
                 assertEquals(100, applier.heldUpAt());
             }

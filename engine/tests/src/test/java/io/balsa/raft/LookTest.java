@@ -29,7 +29,7 @@ import io.balsa.raft.internal.call.Slots;
 import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.Stages;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.OffLoop;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -124,12 +124,12 @@ class LookTest {
             halfDone.countDown();
             awaitUninterrupted(goOn);
         };
-        final Baton baton = new Baton();
+        final LoopOwner loopOwner = new LoopOwner();
         final Looks looks = new Looks(1);
         final SimSnapshots store = new SimSnapshots();
         final RaftConfig config = RaftConfig.of(1, List.of(1));
         final Applier<Long> applier = new Applier<>(log, store, new Snapshots(config, log, store,
-            new OffLoop(Runnable::run).new Lane(), new NodeEvents()), looks, bank, AgentGroup.noChecks(1), baton,
+            new OffLoop(Runnable::run).new Lane(), new NodeEvents()), looks, bank, AgentGroup.noChecks(1), loopOwner,
             () -> 0, 1,
             Long.MAX_VALUE);
         applier.answerTo(new Proposals<>(config, null, log, null, new Slots(1), null, new Stages(() -> 0), null));
@@ -137,7 +137,7 @@ class LookTest {
 
         final Thread formerOwner = Thread.ofPlatform().start(applier::doWork);
         halfDone.await();
-        assertTrue(baton.take(baton.call()));
+        assertTrue(loopOwner.take(loopOwner.call()));
         final Look<Integer> look = new Look<>(bank::total, Look.NO_TIMEOUT, looks::add);
         look.onReadable(0);
         assertEquals(0, applier.doWork());

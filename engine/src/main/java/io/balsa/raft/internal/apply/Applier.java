@@ -10,7 +10,7 @@ import io.balsa.raft.internal.session.Submissions;
 import io.balsa.raft.internal.snapshot.Snapshots;
 import io.balsa.raft.internal.status.FlightEvents;
 import io.balsa.raft.internal.status.StateChecks;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.internal.thread.Wakeups;
@@ -26,7 +26,7 @@ import io.balsa.raft.spi.Timed;
 /**
  * Shows committed commands to the state machine, in order, each once, and the results to whoever waits. Inline, as the
  * last thing of a duty cycle: a result that comes at once needs no other thread. A call that lasts may lose the loop to
- * another thread, see {@link Baton}; nothing is applied then until it is back. The next call waits for the next cycle,
+ * another thread, see {@link LoopOwner}; nothing is applied until it is back. The next call waits for the next cycle,
  * so that every part of the loop finds the machine at rest between the two.
  */
 public final class Applier<R> {
@@ -45,7 +45,7 @@ public final class Applier<R> {
     private final Snapshots snapshots;
     private final Looks looks;
     private final StateChecks checks;
-    private final Baton baton;
+    private final LoopOwner loopOwner;
     private final LongSupplier clock;
     private final Stopwatch stopwatch;
     private final Wakeups wakeups = new Wakeups();
@@ -82,14 +82,14 @@ public final class Applier<R> {
 
     /** @param clock tells whoever applies how long it took */
     public Applier(RaftLog log, SnapshotStore store, Snapshots snapshots, Looks looks, StateMachine<R> stateMachine,
-                   StateChecks checks, Baton baton, LongSupplier clock, long budgetNs, long slowNs) {
+                   StateChecks checks, LoopOwner loopOwner, LongSupplier clock, long budgetNs, long slowNs) {
         this.log = log;
         this.snapshots = snapshots;
         this.looks = looks;
         this.checks = checks;
-        this.baton = baton;
+        this.loopOwner = loopOwner;
         this.clock = clock;
-        stopwatch = new Stopwatch(clock, baton, budgetNs);
+        stopwatch = new Stopwatch(clock, loopOwner, budgetNs);
         this.slowNs = slowNs;
         call = stateMachine instanceof Timed ? new TimedCall<>(stateMachine, store)
             : new ApplyCall<>(stateMachine, store);
@@ -149,7 +149,7 @@ public final class Applier<R> {
 
     /** Whether a call goes on without the loop: {@link #call} is its own until it is back. */
     boolean isAway() {
-        return baton.isAway();
+        return loopOwner.isAway();
     }
 
     /** Whether the last {@link #doWork} picked up a call that was away. */
@@ -179,14 +179,14 @@ public final class Applier<R> {
     public int doWork() {
         isJustBack = false;
         overrunNs = 0;
-        if (baton.isAway()) {
+        if (loopOwner.isAway()) {
             wakeups.flush();
-            if (!baton.isBack()) {
+            if (!loopOwner.isBack()) {
                 lookWhetherItIsStuck();
                 return 0;
             }
-            baton.pickUp();
-            baton.endBatch();
+            loopOwner.pickUp();
+            loopOwner.endBatch();
             finish(true);
             isJustBack = true;
             return 1;
@@ -194,7 +194,7 @@ public final class Applier<R> {
         int done = 0;
         if (hasWork()) {
             stopwatch.beginBatch();
-            baton.beginBatch();
+            loopOwner.beginBatch();
             do {
                 final int steps = callNext();
                 if (steps == LOOP_IS_GONE) {
@@ -202,7 +202,7 @@ public final class Applier<R> {
                 }
                 done += steps;
             } while (hasWork() && stopwatch.hasTimeLeft());
-            baton.endBatch();
+            loopOwner.endBatch();
             overrunNs = stopwatch.overrunNs();
         }
         return done;
@@ -295,21 +295,21 @@ public final class Applier<R> {
     private boolean runCall() {
         isInCall = true;
         call.startedNs = stopwatch.beforeCall();
-        baton.enter();
+        loopOwner.enter();
         call.run(entries);
-        if (!baton.keeps()) {
+        if (!loopOwner.keeps()) {
             call.endedNs = clock.getAsLong();
-            baton.leave();
+            loopOwner.leave();
             return false;
         }
         call.endedNs = stopwatch.afterCall();
         if (call.kind == ApplyCall.Kind.APPLY && stopwatch.areCallsQuick()) {
             NodeThread.gatherIn(wakeups);
-            finish(!baton.isWatched());
+            finish(!loopOwner.isWatched());
             NodeThread.gatherIn(null);
         } else {
             wakeups.flush();
-            finish(!baton.isWatched());
+            finish(!loopOwner.isWatched());
         }
         return true;
     }
@@ -467,12 +467,12 @@ public final class Applier<R> {
 
     /** The entry that the state machine is at while the loop goes on without it, or 0. */
     public long heldUpAt() {
-        return baton.isAway() && !baton.isBack() ? call.index : 0;
+        return loopOwner.isAway() && !loopOwner.isBack() ? call.index : 0;
     }
 
     /** How often and how long the state machine kept the loop waiting, the call under way included. */
     public RaftStatus.SlowApplies status() {
-        final boolean counts = baton.isAway() && call.kind != ApplyCall.Kind.RESTORE;
+        final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE;
         final long soFarNs = counts ? clock.getAsLong() - call.startedNs : 0;
         return new RaftStatus.SlowApplies(slowCalls + (soFarNs > slowNs ? 1 : 0),
             Math.max(slowestNs, soFarNs) / 1_000_000);

@@ -10,7 +10,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.snapshot.StateStreams;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.spi.GuardedLogger;
@@ -24,7 +24,7 @@ import io.balsa.raft.spi.StateMachine;
 /**
  * One call of the state machine, with a command, for a view of its state, with a snapshot to take its state from, or
  * for a caller's function of its state, and what came of it. While it runs it belongs to the thread that makes it, and
- * is all that this thread may touch; before and after it belongs to the owner of the loop. See {@link Baton}.
+ * is all that this thread may touch; before and after it belongs to the owner of the loop. See {@link LoopOwner}.
  */
 public class ApplyCall<R> {
     /** What the state machine is called for. */

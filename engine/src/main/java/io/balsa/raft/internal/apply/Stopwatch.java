@@ -2,7 +2,7 @@ package io.balsa.raft.internal.apply;
 
 import java.util.function.LongSupplier;
 
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 
 /**
  * Times the calls of the state machine in laps, since a reading of the clock costs more than a short command. A batch
@@ -15,7 +15,7 @@ final class Stopwatch {
     private static final int LAPS_IN_BUDGET = 8;
 
     private final LongSupplier clock;
-    private final Baton baton;
+    private final LoopOwner loopOwner;
     private final long budgetNs;
     private long deadlineNs;
     private long readNs;
@@ -23,9 +23,9 @@ final class Stopwatch {
     private int callsLeft;
     private int looks;
 
-    Stopwatch(LongSupplier clock, Baton baton, long budgetNs) {
+    Stopwatch(LongSupplier clock, LoopOwner loopOwner, long budgetNs) {
         this.clock = clock;
-        this.baton = baton;
+        this.loopOwner = loopOwner;
         this.budgetNs = budgetNs;
     }
 
@@ -43,7 +43,7 @@ final class Stopwatch {
 
     /** Returns when the lap of the call that begins now began. */
     long beforeCall() {
-        if (callsLeft == 0 || looks != baton.looks()) {
+        if (callsLeft == 0 || looks != loopOwner.looks()) {
             beginLap();
         }
         return readNs;
@@ -51,11 +51,11 @@ final class Stopwatch {
 
     /** Returns the time if the call has ended its lap, and otherwise when that lap began. */
     long afterCall() {
-        if (--callsLeft == 0 || looks != baton.looks()) {
+        if (--callsLeft == 0 || looks != loopOwner.looks()) {
             final long beganNs = readNs;
             readNs = clock.getAsLong();
             callsLeft = 0;
-            lapCalls = baton.isWatched() && readNs - beganNs < budgetNs / LAPS_IN_BUDGET
+            lapCalls = loopOwner.isWatched() && readNs - beganNs < budgetNs / LAPS_IN_BUDGET
                 ? Math.min(2 * lapCalls, MOST_CALLS) : 1;
         }
         return readNs;
@@ -76,7 +76,7 @@ final class Stopwatch {
     }
 
     private void beginLap() {
-        looks = baton.looks();
+        looks = loopOwner.looks();
         readNs = clock.getAsLong();
         callsLeft = lapCalls;
     }

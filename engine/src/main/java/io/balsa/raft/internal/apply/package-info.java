@@ -6,7 +6,7 @@
  * <li>Commands are applied on the loop, since an applier thread would cost each one two hand-overs. The command is
  * copied first and the call ends the cycle, so the second thread can take over at any time.
  * <li>Up to 256 entries are copied and applied as a run, which shares its fences and wake-ups; {@code Stopwatch} shares
- * the readings of the clock. Each call keeps one compare-and-set of the {@code Baton}, so its caller is answered before
+ * the readings of the clock. Each call keeps one compare-and-set in {@code LoopOwner}, so its caller is answered before
  * the next command changes the state, and only by the owner of the loop.
  * <li>{@code look} runs on the loop too. A lock would cost every command, and a descheduled reader would block them.
  * <li>Looks and commands take turns by time, not by number: one slow look would otherwise cost each short command its

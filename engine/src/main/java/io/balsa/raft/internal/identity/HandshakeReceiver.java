@@ -33,7 +33,7 @@ public final class HandshakeReceiver {
     private final QuorumTrouble trouble;
     private final Storage storage;
     private final Credentials credentials;
-    private final Seats seats;
+    private final StorageFence fence;
     private final PeerAddresses addresses;
     private final Configurations configurations;
     private final CountsWhen countsWhen;
@@ -42,9 +42,9 @@ public final class HandshakeReceiver {
     private final UnsafeBuffer voters = new UnsafeBuffer(new byte[2 * Membership.MOST_MEMBERS * Short.BYTES]);
 
     public HandshakeReceiver(RaftCore core, Links links, Outbox outbox, QuorumTrouble trouble, Storage storage,
-                             Credentials credentials, Seats seats, PeerAddresses addresses,
+                             Credentials credentials, StorageFence fence, PeerAddresses addresses,
                              Configurations configurations) {
-        this.seats = seats;
+        this.fence = fence;
         this.core = core;
         this.links = links;
         this.outbox = outbox;
@@ -75,8 +75,8 @@ public final class HandshakeReceiver {
     }
 
     /** Returns who may speak under which id. */
-    public Seats seats() {
-        return seats;
+    public StorageFence fence() {
+        return fence;
     }
 
     /** A peer asks for a vote; greetings may tell others where it is. */
@@ -156,8 +156,8 @@ public final class HandshakeReceiver {
             trouble.onOtherDurability(row);
             return false;
         }
-        final Seats.Claim claim =
-            header.version() < HelloDecoder.speaksSinceVersion() ? null : Seats.Claim.of(hello, envelope.reserved());
+        final StorageFence.Claim claim = header.version() < HelloDecoder.speaksSinceVersion() ? null
+            : StorageFence.Claim.of(hello, envelope.reserved());
         if (claim != null && shutsOut(envelope, row, claim, nowNs)) {
             return false;
         }
@@ -173,7 +173,7 @@ public final class HandshakeReceiver {
             greetAnyRun(row, nowNs);
             return false;
         }
-        seats.onHello(row, claim);
+        fence.onHello(row, claim);
         final boolean isAnswer = hello.answer() == BooleanType.YES;
         if (links.isOlderCopy(row)) {
             core.onLoss(envelope.from(), hello.keptIndex(), nowNs);
@@ -189,22 +189,22 @@ public final class HandshakeReceiver {
     }
 
     /** Refuses a directory that is out, and tells it so where that costs the group nothing. */
-    private boolean shutsOut(EnvelopeDecoder envelope, int row, Seats.Claim claim, long nowNs) {
+    private boolean shutsOut(EnvelopeDecoder envelope, int row, StorageFence.Claim claim, long nowNs) {
         final int limit = hello.limit();
         hello.skipAdvertised();
         final String address = hello.at();
         hello.limit(limit);
-        if (!seats.refuses(row, claim, address)) {
-            return seats.isOccupied(row, claim, nowNs);
+        if (!fence.refuses(row, claim, address)) {
+            return fence.isOccupied(row, claim, nowNs);
         }
         final boolean isRefusal = hello.answer() == BooleanType.YES && hello.standingHere() == StandingHere.REMOVED;
-        if (!claim.knowsItIsOut() && !isRefusal && !seats.isStillNamed(row, claim)) {
+        if (!claim.knowsItIsOut() && !isRefusal && !fence.isStillNamed(row, claim)) {
             final int leader = core.belonging().leaderHeard();
             if (leader >= 0 && leader != envelope.from() && !address.equals(addresses.addressOf(envelope.from()))) {
                 addresses.lend(envelope.from(), address, nowNs); // followers have nothing to say to each other
             }
             outbox.refusal(row, envelope.fromBoot(), claim.store(),
-                seats.isTaken(row, claim) ? Seats.IS_TAKEN : 0);
+                fence.isTaken(row, claim) ? StorageFence.IS_TAKEN : 0);
         }
         return true;
     }
@@ -219,10 +219,10 @@ public final class HandshakeReceiver {
             || !(core.isVoter() || core.belonging().wasNamed()) || core.belonging().leaderHeard() >= 0) {
             return;
         }
-        if (seats.isKin(envelope.from(), hello.storeId())) {
+        if (fence.isKin(envelope.from(), hello.storeId())) {
             core.belonging().onRemoved();
         } else if (!core.belonging().mayHaveGrown()) {
-            onEarlierFounding(envelope.from(), (envelope.reserved() & Seats.IS_TAKEN) != 0);
+            onEarlierFounding(envelope.from(), (envelope.reserved() & StorageFence.IS_TAKEN) != 0);
         }
     }
 
@@ -269,8 +269,8 @@ public final class HandshakeReceiver {
             final int leaderRow = links.rowOf(hello.leaderId());
             if (leaderRow >= 0 && !leaderAt.isEmpty() && leaderAt.equals(credentials.address(leaderRow))
                 && hello.configurationIndex() > configurations.newestIndex()
-                && seats.isKin(envelope.from(), hello.storeId())) {
-                seats.onVouchedFor(leaderRow);
+                && fence.isKin(envelope.from(), hello.storeId())) {
+                fence.onVouchedFor(leaderRow);
             }
         }
         if (!isOfLevel1 && hello.standingHere() == StandingHere.REMOVED) {

@@ -22,7 +22,7 @@ public final class Introduction implements Outbox.Words {
     private final RaftCore core;
     private final Configurations configurations;
     private final Credentials credentials;
-    private final Seats seats;
+    private final StorageFence fence;
     private final PeerAddresses addresses;
     private final CountsWhen countsWhen;
     private final boolean recovers;
@@ -38,9 +38,9 @@ public final class Introduction implements Outbox.Words {
      * @param recovers whether this node waits for the others, to go on without what may be lost
      * @param address  where its peers find it
      */
-    public Introduction(RaftCore core, Configurations configurations, Credentials credentials, Seats seats,
+    public Introduction(RaftCore core, Configurations configurations, Credentials credentials, StorageFence fence,
                         PeerAddresses addresses, Identity identity, boolean recovers, String address) {
-        this.seats = seats;
+        this.fence = fence;
         this.core = core;
         this.configurations = configurations;
         this.credentials = credentials;
@@ -62,7 +62,7 @@ public final class Introduction implements Outbox.Words {
             .lastLogIndex(core.lastIndex()).lastLogTerm(core.lastTerm())
             .recovers(recovers ? BooleanType.YES : BooleanType.NO).countsWhen(countsWhen)
             .speaks((short) credentials.ownLevel()).configurationIndex(configurations.newestIndex()).wish(wish())
-            .standingHere(seats.isRemoved(row) ? StandingHere.REMOVED : StandingHere.UNKNOWN)
+            .standingHere(fence.isRemoved(row) ? StandingHere.REMOVED : StandingHere.UNKNOWN)
             .leaderId(Math.max(0, leader))
             .advertised(advertised).at(address).putVoters(voters, 0, writeVoters())
             .leaderAt(leader < 0 ? "" : addresses.addressOf(leader));
@@ -71,7 +71,7 @@ public final class Introduction implements Outbox.Words {
     @Override
     public long flags() {
         final Members committed = (Members) configurations.at(configurations.committedIndex(core.commitIndex()));
-        return ((long) committed.level() << Credentials.LEVEL_SHIFT) | seats.flags();
+        return ((long) committed.level() << Credentials.LEVEL_SHIFT) | fence.flags();
     }
 
     private Wish wish() {

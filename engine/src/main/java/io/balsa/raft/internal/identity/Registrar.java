@@ -25,7 +25,7 @@ public final class Registrar {
     private final Configurations configurations;
     private final Links links;
     private final Credentials credentials;
-    private final Seats seats;
+    private final StorageFence fence;
     private final PeerAddresses addresses;
     private final Member self;
     private final Upgrades upgrades;
@@ -40,9 +40,9 @@ public final class Registrar {
      * {@code founding} as its id if this node raises it to {@link Levels#FOUNDING}.
      */
     public Registrar(RaftCore core, Configurations configurations, Links links, Credentials credentials,
-                     Seats seats, PeerAddresses addresses, Member self, Upgrades upgrades, long founding) {
+                     StorageFence fence, PeerAddresses addresses, Member self, Upgrades upgrades, long founding) {
         this.founding = founding;
-        this.seats = seats;
+        this.fence = fence;
         this.core = core;
         this.configurations = configurations;
         this.links = links;
@@ -100,10 +100,10 @@ public final class Registrar {
 
     private Member known(Member member, boolean withAddress) {
         final int row = links.rowOf(member.id());
-        if (row >= 0 && seats.isElsewhere(row)) {
+        if (row >= 0 && fence.isElsewhere(row)) {
             return member;
         }
-        if (row >= 0 && seats.awaitsHolder(row, lookedNs)) {
+        if (row >= 0 && fence.awaitsHolder(row, lookedNs)) {
             isPutOff = true;
             return member;
         }

@@ -2,7 +2,7 @@
  * Decides which directory is which member.
  *
  * <p>{@code PeerAddresses} holds where each peer is, and {@code Credentials}
- * whether its word counts. {@code Seats} shuts out directories that have had their time.
+ * whether its word counts. {@code StorageFence} shuts out directories that have had their time.
  * {@code HandshakeTimers} sends handshakes and {@code HandshakeReceiver} reads them.
  *
  * <h2>Reasons</h2>

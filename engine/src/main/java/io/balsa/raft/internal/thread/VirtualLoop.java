@@ -2,32 +2,32 @@ package io.balsa.raft.internal.thread;
 
 import io.balsa.raft.spi.VirtualStandby;
 
-/** Takes the standby thread's steps at a {@link Baton} for a simulation, which has only one thread. */
+/** Takes the standby thread's steps at a {@link LoopOwner} for a simulation, which has only one thread. */
 public final class VirtualLoop implements VirtualStandby.Loop {
-    private final Baton baton;
+    private final LoopOwner loopOwner;
 
-    /** Begins to watch the baton. */
-    public VirtualLoop(Baton baton) {
-        this.baton = baton;
-        baton.watch();
+    /** Begins to watch the loop. */
+    public VirtualLoop(LoopOwner loopOwner) {
+        this.loopOwner = loopOwner;
+        loopOwner.watch();
     }
 
     @Override
     public boolean take() {
-        final long call = baton.call();
-        return call != Baton.FREE && baton.take(call);
+        final long call = loopOwner.call();
+        return call != LoopOwner.FREE && loopOwner.take(call);
     }
 
-    /** The call has returned already, so the baton goes through the steps to "away" once more. */
+    /** The call has returned already, so the owner goes through the steps to "away" once more. */
     @Override
     public void holdResult() {
-        baton.pickUp();
-        baton.enter();
+        loopOwner.pickUp();
+        loopOwner.enter();
         take();
     }
 
     @Override
     public void releaseResult() {
-        baton.leave();
+        loopOwner.leave();
     }
 }

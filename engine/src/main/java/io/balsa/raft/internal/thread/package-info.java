@@ -4,7 +4,7 @@
  * <p>{@code Mailbox} carries requests to the loop, and {@code LoopIdle} wakes it. {@code OffLoop} reads and writes
  * snapshots on other threads. {@code OffLoopVotes} forces a vote to the disk on one more, while the loop waits and
  * keeps the network alive. When a call of the state machine is slow, a second thread takes over the loop;
- * {@code Baton} says which of the two owns it.
+ * {@code LoopOwner} says which of the two owns it.
  *
  * <h2>Waking</h2>
  * The loop wakes the log thread once in a cycle, after its messages have left, and after a sleep it reads only the

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** How a newcomer, a rebuilt server and a directory that the group does not know come by a vote. */
-class FranchiseTest {
+class VotingRightsTest {
     private static final long TERM = 4;
     /** The directory of server 3 after {@link Server#onAnotherDirectory}. */
     private static final long NEW_STORE = -3;
 
-    private final Map<Seats.Place, Seats> said = new HashMap<>();
+    private final Map<Roster.Place, Roster> said = new HashMap<>();
 
     /** Server 3 follows server 1, durably holds two entries, and knows the terms of both others. */
     private static Server following(Server s3) {
@@ -75,7 +75,7 @@ class FranchiseTest {
     @Test
     @DisplayName("a newcomer that its log names takes its vote of this term as spent, and keeps one that is on disk")
     void aNewcomerJoinsWithItsVoteSpent() {
-        said.put(new Seats.Place(1, TERM), Seats.of(1, 2, 3, 4));
+        said.put(new Roster.Place(1, TERM), Roster.of(1, 2, 3, 4));
         final Message naming = append(1, TERM).entries(TERM);
         server(4).of(4).foundedBy(3, said).hears(naming).hasVotedFor(4);
         server(4).of(4).foundedBy(3, said).inTerm(TERM).votedFor(1).hears(naming)
@@ -133,7 +133,7 @@ class FranchiseTest {
     @Test
     @DisplayName("a readmission counts only if it reaches the newest configuration")
     void aReadmissionMustReachTheNewestConfiguration() {
-        said.put(new Seats.Place(2, TERM), Seats.of(1, 2, 3));
+        said.put(new Roster.Place(2, TERM), Roster.of(1, 2, 3));
         final Server s3 = following(server(3).foundedBy(3, said).beingRebuilt(false));
         s3.hears(readmission(1)).saysNothing();
         s3.hears(readmission(2)).says("be a voter, term 4, vote free");

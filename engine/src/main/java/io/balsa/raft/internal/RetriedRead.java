@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Repeats a look over elections, and says why it had no answer. */
 @NullMarked
-public final class PatientRead {
+public final class RetriedRead {
     private static final long RETRY_NS = 5_000_000;
 
-    private PatientRead() {
+    private RetriedRead() {
     }
 
     /**

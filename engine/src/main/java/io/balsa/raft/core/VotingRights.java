@@ -6,7 +6,7 @@ package io.balsa.raft.core;
  * that of a voter: it has promised nothing then. It learns so from its own log, or from a candidate that asks for its
  * vote and may need it, to commit the very entry that says so.
  */
-final class Franchise {
+final class VotingRights {
     private final RaftState state;
     private final LogTerms log;
     private final Rows rows;
@@ -19,7 +19,7 @@ final class Franchise {
     private boolean joining;
     private boolean asksToBeNamed;
 
-    Franchise(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Effects effects,
+    VotingRights(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Effects effects,
               Settings settings) {
         this.state = state;
         this.group = group;

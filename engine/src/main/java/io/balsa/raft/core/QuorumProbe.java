@@ -4,11 +4,11 @@ package io.balsa.raft.core;
  * Finds out, just before a leader changes who decides, whether the old and the new voters could commit that change. A
  * joint entry counts from when it is appended, so one that needs a dead server stops the group for good.
  *
- * <p>A server is present if it has just echoed a round that began after the roll call did, holds the log as it was
+ * <p>A server is present if it has just echoed a round that began after the quorum probe did, holds the log as it was
  * then, and has room for more. What a new leader assumes of its peers is no evidence.
  */
-final class RollCall {
-    /** How a roll call stands. Each result but {@link #OPEN} ends it. */
+final class QuorumProbe {
+    /** How a quorum probe stands. Each result but {@link #OPEN} ends it. */
     enum Result {
         OPEN, PRESENT, ABSENT
     }
@@ -27,7 +27,7 @@ final class RollCall {
     private long deadlineNs;
     private boolean wasAsked;
 
-    RollCall(RaftState state, LogTerms log, Rows rows, Peers peers, Rounds rounds, Settings settings) {
+    QuorumProbe(RaftState state, LogTerms log, Rows rows, Peers peers, Rounds rounds, Settings settings) {
         this.state = state;
         this.log = log;
         this.rows = rows;
@@ -37,12 +37,12 @@ final class RollCall {
         heartbeatNs = settings.heartbeatNs();
     }
 
-    /** Forgets the roll call under way. */
+    /** Forgets the quorum probe under way. */
     void reset() {
         ticket = NONE;
     }
 
-    /** Ends a cycle. A roll call that no caller asks for any more must not serve a later one. */
+    /** Ends a cycle. A quorum probe that no caller asks for any more must not serve a later one. */
     void onTime() {
         if (!wasAsked) {
             reset();
@@ -51,7 +51,7 @@ final class RollCall {
     }
 
     /**
-     * Begins a roll call, or says how it stands. The caller asks in every cycle until it has ended.
+     * Begins a quorum probe, or says how it stands. The caller asks in every cycle until it has ended.
      *
      * @param wanted         its {@link Configuration#voters} and its {@link Configuration#next} need a majority each
      * @param needsNewcomers false while newcomers are only to be sent the log: they are then taken to be present
@@ -83,7 +83,7 @@ final class RollCall {
     }
 
     private boolean isPresent(int row, boolean isNewcomer, long nowNs) {
-        // Rounds are named by this leader's clock. An early answer does not last while the roll call waits for others.
+        // Rounds are named by this leader's clock. An early answer does not last while the quorum probe waits for others.
         final long oldestRound = Math.max(ticket, nowNs - 2 * (heartbeatNs + peers.roundTripNs[row]));
         return (isNewcomer || peers.counts[row]) && rounds.echoed(row) >= oldestRound
             && peers.matchIndex[row] >= neededIndex && !peers.full[row];

@@ -23,7 +23,7 @@ import io.balsa.raft.wire.Wish;
  * <p>Without proof a doubtful directory gets no verdict. It only gives way to a member that serves, and does not lead
  * this node if it may have founded another history.
  */
-public final class Seats implements Rows.Table {
+public final class StorageFence implements Rows.Table {
     /** In the reserved field of a greeting: the receiver's id belongs to another directory. */
     static final long IS_TAKEN = 8;
     /** In the same field: a configuration in the sender's log has named its directory. */
@@ -84,7 +84,7 @@ public final class Seats implements Rows.Table {
     }
 
     /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
-    public Seats(RaftCore core, Configurations configurations, Links links, Credentials credentials,
+    public StorageFence(RaftCore core, Configurations configurations, Links links, Credentials credentials,
                  long electionTimeoutNs, boolean isFounder) {
         this.electionTimeoutNs = electionTimeoutNs;
         this.isFounder = isFounder;

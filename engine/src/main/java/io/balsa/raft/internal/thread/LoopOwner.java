@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * next one sees, whatever threads make them. Calls come in batches: a call costs one compare-and-set, and
  * waking the thread that watches is paid once for the batch.
  */
-public final class Baton {
+public final class LoopOwner {
     /** No call to take the loop from. */
     public static final long FREE = 0;
     private static final long AWAY = -1;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two servers find out which run of each other they are talking to, whatever late greetings have told them. */
-class GreetingTest {
+class HandshakeTest {
     private static final long FORMER_RUN = 5;
     private static final long CYCLE_NS = 1_000_000;
 

@@ -4,35 +4,35 @@ import static io.balsa.raft.core.LeadershipFixture.HEARTBEAT_NS;
 import static io.balsa.raft.core.LeadershipFixture.MS;
 import static io.balsa.raft.core.LeadershipFixture.SETTINGS;
 import static io.balsa.raft.core.LeadershipFixture.TIMEOUT_NS;
-import static io.balsa.raft.core.RollCall.Result.ABSENT;
-import static io.balsa.raft.core.RollCall.Result.OPEN;
-import static io.balsa.raft.core.RollCall.Result.PRESENT;
+import static io.balsa.raft.core.QuorumProbe.Result.ABSENT;
+import static io.balsa.raft.core.QuorumProbe.Result.OPEN;
+import static io.balsa.raft.core.QuorumProbe.Result.PRESENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Whether the old and the new voters could commit a change, as a leader finds out just before it. */
-class RollCallTest {
+class QuorumProbeTest {
     private static final long START_NS = 1_000 * MS;
     private static final long ROUND_TRIP_NS = 20 * MS;
     /** Server 1 leads; both majorities need server 2, which has row 0. */
-    private static final Seats SHRINKING = Seats.of(1, 2, 3).to(1, 2);
+    private static final Roster SHRINKING = Roster.of(1, 2, 3).to(1, 2);
 
     private final Rows rows = new Rows(2, 3);
     private final Peers peers = new Peers(rows);
     private final Rounds rounds = new Rounds(rows, peers, new Electorate(), TIMEOUT_NS);
-    private final RollCall rollCall =
-        new RollCall(new RaftState(1, 1, 1, 0, true), new LogTerms(), rows, peers, rounds, SETTINGS);
+    private final QuorumProbe probe =
+        new QuorumProbe(new RaftState(1, 1, 1, 0, true), new LogTerms(), rows, peers, rounds, SETTINGS);
 
-    RollCallTest() {
+    QuorumProbeTest() {
         peers.resetForNewTerm(0, START_NS, 0);
         peers.followerRows = 0b11;
         rounds.resetForNewTerm(START_NS);
     }
 
-    private RollCall.Result take(long nowNs) {
-        return rollCall.take(SHRINKING, true, nowNs);
+    private QuorumProbe.Result take(long nowNs) {
+        return probe.take(SHRINKING, true, nowNs);
     }
 
     private void secondEchoesARoundOf(long nowNs) {
@@ -41,8 +41,8 @@ class RollCallTest {
     }
 
     @Test
-    @DisplayName("a roll call is open for an election timeout and the longest round trip; then a new one begins")
-    void aRollCallWaitsForATimeoutAndARoundTrip() {
+    @DisplayName("a quorum probe is open for an election timeout and the longest round trip; then a new one begins")
+    void aProbeWaitsForATimeoutAndARoundTrip() {
         peers.roundTripNs[1] = ROUND_TRIP_NS;
         final long deadlineNs = START_NS + TIMEOUT_NS + ROUND_TRIP_NS;
         assertEquals(OPEN, take(START_NS));
@@ -52,8 +52,8 @@ class RollCallTest {
     }
 
     @Test
-    @DisplayName("the answers that ended one roll call do not serve the next")
-    void eachRollCallNeedsItsOwnAnswers() {
+    @DisplayName("the answers that ended one quorum probe do not serve the next")
+    void eachProbeNeedsItsOwnAnswers() {
         assertEquals(OPEN, take(START_NS));
         secondEchoesARoundOf(START_NS + 1);
         assertEquals(PRESENT, take(START_NS + 1));
@@ -61,21 +61,21 @@ class RollCallTest {
     }
 
     @Test
-    @DisplayName("a roll call lasts from cycle to cycle while it is asked for")
-    void aRollCallLastsWhileItIsAskedFor() {
+    @DisplayName("a quorum probe lasts from cycle to cycle while it is asked for")
+    void aProbeLastsWhileItIsAskedFor() {
         assertEquals(OPEN, take(START_NS));
-        rollCall.onTime();
+        probe.onTime();
         secondEchoesARoundOf(START_NS + 1);
         assertEquals(PRESENT, take(START_NS + 1));
     }
 
     @Test
-    @DisplayName("a roll call is forgotten after a cycle in which it was not asked for")
-    void aRollCallThatIsNotAskedForIsForgotten() {
+    @DisplayName("a quorum probe is forgotten after a cycle in which it was not asked for")
+    void aProbeThatIsNotAskedForIsForgotten() {
         assertEquals(OPEN, take(START_NS));
-        rollCall.onTime();
+        probe.onTime();
         secondEchoesARoundOf(START_NS + 1);
-        rollCall.onTime();
+        probe.onTime();
         assertEquals(OPEN, take(START_NS + 1));
     }
 
@@ -106,10 +106,10 @@ class RollCallTest {
     @Test
     @DisplayName("a newcomer is present by its answer, though it does not count yet")
     void aNewcomerIsPresentBeforeItCounts() {
-        final Seats growing = Seats.of(1).to(1, 2);
+        final Roster growing = Roster.of(1).to(1, 2);
         peers.counts[0] = false;
-        assertEquals(OPEN, rollCall.take(growing, true, START_NS));
+        assertEquals(OPEN, probe.take(growing, true, START_NS));
         secondEchoesARoundOf(START_NS + 1);
-        assertEquals(PRESENT, rollCall.take(growing, true, START_NS + 1));
+        assertEquals(PRESENT, probe.take(growing, true, START_NS + 1));
     }
 }

@@ -8,30 +8,30 @@ import java.util.stream.IntStream;
 
 /** Who belongs to a group, for tests. A server's directory bears its id, until somebody wipes it. */
 @SuppressWarnings("ArrayRecordComponent") // configurations are read, never compared
-record Seats(int[] voters, int[] outgoing, int[] next, int[] learners, long leaseNs) implements Configuration {
+record Roster(int[] voters, int[] outgoing, int[] next, int[] learners, long leaseNs) implements Configuration {
     private static final int[] NOBODY = {};
 
     /** The entries that say so, by what no two entries of one group have in common. */
     record Place(long index, long term) {
     }
 
-    static Seats of(int... voters) {
-        return new Seats(voters, NOBODY, NOBODY, NOBODY, 0);
+    static Roster of(int... voters) {
+        return new Roster(voters, NOBODY, NOBODY, NOBODY, 0);
     }
 
     /** The same group on its way to these voters. */
-    Seats to(int... voters1) {
-        return new Seats(voters, NOBODY, voters1, learners, leaseNs);
+    Roster to(int... voters1) {
+        return new Roster(voters, NOBODY, voters1, learners, leaseNs);
     }
 
     /** The same group with these learners. */
-    Seats with(int... learners1) {
-        return new Seats(voters, outgoing, next, learners1, leaseNs);
+    Roster with(int... learners1) {
+        return new Roster(voters, outgoing, next, learners1, leaseNs);
     }
 
     /** The same group with this lease. */
-    Seats leasing(long millis) {
-        return new Seats(voters, outgoing, next, learners, millis * 1_000_000);
+    Roster leasing(long millis) {
+        return new Roster(voters, outgoing, next, learners, millis * 1_000_000);
     }
 
     @Override
@@ -45,13 +45,13 @@ record Seats(int[] voters, int[] outgoing, int[] next, int[] learners, long leas
     }
 
     @Override
-    public Seats joint() {
-        return new Seats(next, voters, NOBODY, without(learners, next), leaseNs);
+    public Roster joint() {
+        return new Roster(next, voters, NOBODY, without(learners, next), leaseNs);
     }
 
     @Override
-    public Seats settled() {
-        return new Seats(voters, NOBODY, NOBODY, learners, leaseNs);
+    public Roster settled() {
+        return new Roster(voters, NOBODY, NOBODY, learners, leaseNs);
     }
 
     /** Whether this server is one of those that decide. */
