@@ -614,11 +614,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     @Override
     public void close() {
-        close(NodeRunner.PATIENCE_NS);
+        close(NodeRunner.CLOSE_TIMEOUT_NS);
     }
 
-    /** Closes with less patience, for tests. */
-    void close(long patienceNs) {
-        runner.close(patienceNs);
+    /** Closes with a shorter timeout, for tests. */
+    void close(long timeoutNs) {
+        runner.close(timeoutNs);
     }
 }

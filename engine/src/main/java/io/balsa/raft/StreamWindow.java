@@ -114,11 +114,11 @@ final class StreamWindow {
 
     /** Waits for places, while enough of the caller's time is left to complete the command. Any thread. */
     boolean await(int needed, long leftNs) throws InterruptedException {
-        return places.tryAcquireSharedNanos(needed, patienceNs(leftNs));
+        return places.tryAcquireSharedNanos(needed, waitLimitNs(leftNs));
     }
 
     /** Returns how much of its time a caller waits for places. Any thread. */
-    long patienceNs(long leftNs) {
+    long waitLimitNs(long leftNs) {
         return leftNs - Math.min(leftNs - leftNs / 4, reserveNs);
     }
 

@@ -65,7 +65,7 @@ class StreamWindowTest {
             final StreamWindow window = windows.get(stream);
             final Queue<Long> callers = waiting.get(stream);
             window.adjust(nowNs);
-            while (!callers.isEmpty() && nowNs - callers.element() > window.patienceNs(timeoutNs)) {
+            while (!callers.isEmpty() && nowNs - callers.element() > window.waitLimitNs(timeoutNs)) {
                 callers.remove();
             }
             while (!callers.isEmpty() && window.take(1, true)) {

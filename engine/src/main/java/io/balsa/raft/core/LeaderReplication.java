@@ -77,7 +77,7 @@ final class LeaderReplication {
         final long retryNs = nowNs + peers.roundTripNs[row] / 4;
         if (peers.nextIndex[row] <= log.baseIndex()) {
             // a snapshot goes at a pace of its own, but only to a peer that is there
-            return nowNs - peers.heardNs[row] < patienceNs(row) ? retryNs : Long.MAX_VALUE;
+            return nowNs - peers.heardNs[row] < silenceTimeoutNs(row) ? retryNs : Long.MAX_VALUE;
         }
         if (isStalled(row, nowNs)) {
             return Long.MAX_VALUE;
@@ -93,17 +93,17 @@ final class LeaderReplication {
     }
 
     /** How long a follower that is there may be silent. */
-    private long patienceNs(int row) {
+    private long silenceTimeoutNs(int row) {
         return silenceNs + 2 * peers.roundTripNs[row];
     }
 
     /** Whether a silent follower is left to the transport, which either delivers or gives up the connection. */
     private boolean isStalled(int row, long nowNs) {
-        return nowNs - peers.heardNs[row] >= patienceNs(row) && effects.isDelivering(peers.id(row));
+        return nowNs - peers.heardNs[row] >= silenceTimeoutNs(row) && effects.isDelivering(peers.id(row));
     }
 
     private long rewindDueNs(int row) {
-        return Math.max(peers.heardNs[row], peers.stalledNs[row]) + patienceNs(row);
+        return Math.max(peers.heardNs[row], peers.stalledNs[row]) + silenceTimeoutNs(row);
     }
 
     private long followUpDueNs(int row) {

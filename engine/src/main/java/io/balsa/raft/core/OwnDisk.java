@@ -49,7 +49,7 @@ final class OwnDisk {
     }
 
     /** Looks at how far the disk has come. Called in every cycle. */
-    void look(long nowNs) {
+    void poll(long nowNs) {
         if (!busy && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
             persistedIndex = log.persistedIndex();
             movedNs = nowNs;

@@ -83,7 +83,7 @@ final class QuorumProbe {
     }
 
     private boolean isPresent(int row, boolean isNewcomer, long nowNs) {
-        // Rounds are named by this leader's clock. An early answer does not last while the quorum probe waits for others.
+        // Rounds are named by this leader's clock. An early answer does not last while the probe waits for others.
         final long oldestRound = Math.max(ticket, nowNs - 2 * (heartbeatNs + peers.roundTripNs[row]));
         return (isNewcomer || peers.counts[row]) && rounds.echoed(row) >= oldestRound
             && peers.matchIndex[row] >= neededIndex && !peers.full[row];

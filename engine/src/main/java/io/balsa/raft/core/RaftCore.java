@@ -108,8 +108,8 @@ public final class RaftCore {
     /** The end of a cycle: what is due goes out. */
     public void onTime(long nowNs) {
         begin();
-        ownDisk.look(nowNs);
-        rights.look();
+        ownDisk.poll(nowNs);
+        rights.poll();
         if (group.wasRemoved() && !state.is(Role.FOLLOWER) && (electorate.namesSelf() || !group.isCommitted())) {
             roles.stepDown(nowNs); // a leader that has committed its own removal hands over first
         }

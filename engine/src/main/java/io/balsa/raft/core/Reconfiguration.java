@@ -66,7 +66,7 @@ final class Reconfiguration implements Rows.Table {
     /** Another directory has this row now. A farewell is not for it: its log may be of another founding. */
     void onOtherDirectory(int row) {
         if (!group.isMember(row)) {
-            endFarewell(row);
+            stopTelling(row);
         }
     }
 
@@ -142,7 +142,7 @@ final class Reconfiguration implements Rows.Table {
     void onTime(long nowNs) {
         final long leaving = peers.followerRows & ~group.memberRows();
         if (leaving != 0) {
-            sayFarewell(leaving, nowNs);
+            tellRemoved(leaving, nowNs);
         }
         if (!group.isSettled()) {
             goOn(group.newest(), nowNs);
@@ -197,7 +197,7 @@ final class Reconfiguration implements Rows.Table {
     }
 
     /** Replicates to removed servers until they know that this is committed, or are silent. */
-    private void sayFarewell(long leaving, long nowNs) {
+    private void tellRemoved(long leaving, long nowNs) {
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
             if (toldAfterRound[row] == Long.MAX_VALUE && group.isCommitted()
@@ -205,12 +205,12 @@ final class Reconfiguration implements Rows.Table {
                 toldAfterRound[row] = rounds.current();
             }
             if (rounds.echoed(row) > toldAfterRound[row] || nowNs - peers.heardNs[row] >= timeoutNs) {
-                endFarewell(row);
+                stopTelling(row);
             }
         }
     }
 
-    private void endFarewell(int row) {
+    private void stopTelling(int row) {
         peers.followerRows &= ~(1L << row);
         toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
     }

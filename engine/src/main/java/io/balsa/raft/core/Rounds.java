@@ -20,7 +20,7 @@ final class Rounds implements Rows.Table {
     private long current;
     private long lastTicket;
     private long confirmed;
-    private long patientUntilNs;
+    private long graceEndNs;
 
     Rounds(Rows rows, Peers peers, Electorate electorate, long electionTimeoutNs) {
         this.peers = peers;
@@ -94,11 +94,11 @@ final class Rounds implements Rows.Table {
      * entry that begins the phase.
      */
     void awaitNewVoters(long nowNs) {
-        patientUntilNs = nowNs + electionTimeoutNs;
+        graceEndNs = nowNs + electionTimeoutNs;
     }
 
     boolean quorumIsLost(long nowNs) {
-        if (nowNs < patientUntilNs) {
+        if (nowNs < graceEndNs) {
             return false;
         }
         // An echo is a round trip old when it arrives, and the repair of a lost one takes another.

@@ -20,7 +20,7 @@ final class VotingRights {
     private boolean asksToBeNamed;
 
     VotingRights(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Effects effects,
-              Settings settings) {
+                 Settings settings) {
         this.state = state;
         this.group = group;
         storeId = settings.storeId();
@@ -125,7 +125,7 @@ final class VotingRights {
     }
 
     /** Called in every cycle: looks whether this server may have become a voter. */
-    void look() {
+    void poll() {
         if (joining) {
             joinIfNamed();
         }

@@ -41,7 +41,7 @@ public final class Drain {
     }
 
     /** Called by the loop in every cycle. */
-    void look() {
+    void poll() {
         if (begun && !over.isDone() && proposals.finishCommands()
             && (submissions == null || (submissions.size() == 0 && streams.haveEnded())) && changes.areSettled()) {
             over.complete(true);

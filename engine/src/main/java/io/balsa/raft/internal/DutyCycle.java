@@ -98,7 +98,7 @@ public final class DutyCycle {
         parts.nowNs = nowNs;
         parts.events.at(nowNs);
         parts.inbox.at(nowNs);
-        parts.backlog.look(nowNs, core.commitIndex(), parts.applier.appliedIndex());
+        parts.backlog.poll(nowNs, core.commitIndex(), parts.applier.appliedIndex());
         parts.looks.at(nowNs);
         parts.reads.at(nowNs, parts.applier.appliedIndex());
         parts.outbox.hasApplied(parts.applier.appliedIndex());
@@ -106,7 +106,7 @@ public final class DutyCycle {
         int work = parts.transport.doWork();
         work += log.pollPersisted(onPersisted);
         work += parts.offLoop.deliver();
-        lookAtTheDisk(nowNs);
+        pollDisk(nowNs);
         log.beginBatch();
         // more than arrive, so that the queue empties
         work += parts.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
@@ -123,17 +123,17 @@ public final class DutyCycle {
         if (countsInMemory) {
             work += countWhatWasAppended();
         }
-        parts.handshakeTimers.greet(nowNs);
-        parts.changes.look(nowNs);
+        parts.handshakeTimers.sendDue(nowNs);
+        parts.changes.poll(nowNs);
         parts.peerChanges.tell();
-        parts.handOvers.look(nowNs);
-        parts.drain.look();
-        parts.reads.look();
+        parts.handOvers.poll(nowNs);
+        parts.drain.poll();
+        parts.reads.poll();
         core.onTime(nowNs);
         parts.inbox.meters().publishContact(nowNs);
         parts.reads.tell();
         if (askedForRoomNs == nowNs) { // once in a heartbeat interval
-            parts.attendance.look(core.role() == Role.LEADER, parts.newestMembers(), nowNs);
+            parts.attendance.poll(core.role() == Role.LEADER, parts.newestMembers(), nowNs);
         }
         work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
         if (parts.outbox.hasSpoken()) {
@@ -141,7 +141,7 @@ public final class DutyCycle {
             parts.stages.sent();
         }
         tellLevel();
-        forces.lookForReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
+        forces.noteReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
         if (!forces.plan(isIdle(), nowNs)) {
             log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
         }
@@ -205,9 +205,9 @@ public final class DutyCycle {
         return countsInMemory ? log.forcedIndex() : core.persistedIndex();
     }
 
-    private void lookAtTheDisk(long nowNs) {
+    private void pollDisk(long nowNs) {
         followCompaction();
-        parts.snapshots.look(nowNs);
+        parts.snapshots.poll(nowNs);
         parts.snapshots.compactLog(forcedIndex());
         if (nowNs - askedForRoomNs >= heartbeatNs) {
             askedForRoomNs = nowNs;
@@ -224,19 +224,19 @@ public final class DutyCycle {
             parts.snapshots.replaceMissing();
             parts.receiver.dropWhatIsOvertaken();
             if (parts.checkpoints != null) {
-                parts.checkpoints.look(nowNs);
+                parts.checkpoints.poll(nowNs);
                 parts.snapshots.meetDemand(parts.sender.needsFiles(nowNs));
             }
             parts.handshakeTimers.readRoundTrips();
-            parts.handshakeTimers.lookForSilentPeers(nowNs);
-            parts.registrar.look(nowNs);
+            parts.handshakeTimers.pollSilentPeers(nowNs);
+            parts.registrar.poll(nowNs);
             if (parts.submissions != null) {
                 parts.submissions.checkTimers(nowNs, parts.applier.appliedIndex());
             }
             if (core.belonging().isOut()) {
                 parts.trouble.onOut(core.belonging().isSecondFounding());
             } else {
-                parts.trouble.look(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
+                parts.trouble.poll(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
             }
         }
     }
@@ -250,7 +250,7 @@ public final class DutyCycle {
         if (parts.deferred.areWaiting() || (parts.forwarded != null && parts.forwarded.areWaiting())) {
             return BUSY_NS;
         }
-        final long dueNs = Math.min(Math.min(core.dueNs(nowNs), parts.links.greetingDueNs()),
+        final long dueNs = Math.min(Math.min(core.dueNs(nowNs), parts.links.handshakeDueNs()),
             Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), askedForRoomNs + heartbeatNs));
         final long sendNs = Math.min(Math.min(parts.sender.dueNs(nowNs), parts.feeds.dueNs()),
             parts.submissions == null ? dueNs : Math.min(parts.submissions.dueNs(nowNs), parts.streams.dueNs()));

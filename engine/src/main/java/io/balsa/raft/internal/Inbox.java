@@ -181,7 +181,7 @@ public final class Inbox implements Transport.FrameHandler {
             leadership.onHandshake();
         } else if (handshakes.fence().shutsOut(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
-            greet(); // so that a peer that restarted, or took us for our former run, learns better
+            sendHandshake(); // so that a peer that restarted, or took us for our former run, learns better
         } else if (!wrapAndCheck(buffer, offset)) {
             dropped++;
         } else if (usurps(handshakes.fence())) {
@@ -189,7 +189,7 @@ public final class Inbox implements Transport.FrameHandler {
             if (handshakes.fence().isRivalFounder(row)) {
                 trouble.onRivalFounder(envelope.from(), nowNs);
             }
-            greet(); // which tells it, or brings a newer claim
+            sendHandshake(); // which tells it, or brings a newer claim
         } else {
             links.heard(row, nowNs);
             dispatch(buffer, offset, offset + length);
@@ -363,8 +363,8 @@ public final class Inbox implements Transport.FrameHandler {
             length, nowNs);
     }
 
-    private void greet() {
-        if (links.mayGreet(row, nowNs)) {
+    private void sendHandshake() {
+        if (links.mayHandshake(row, nowNs)) {
             outbox.hello(row, false);
         }
     }

@@ -59,7 +59,7 @@ final class LoopForces {
      * @param readsSoFar      grows with each read that this member is asked for or confirms
      * @param heartbeatsSoFar of the leader; those beyond its usual pace confirm its reads
      */
-    void lookForReads(long readsSoFar, long heartbeatsSoFar, long nowNs) {
+    void noteReads(long readsSoFar, long heartbeatsSoFar, long nowNs) {
         if (readsSoFar != reads || (heartbeatsSoFar != heartbeats && nowNs < nextHeartbeatNs)) {
             reads = readsSoFar;
             busyUntilNs = nowNs + QUIET_NS;

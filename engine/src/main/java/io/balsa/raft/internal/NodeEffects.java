@@ -99,7 +99,7 @@ final class NodeEffects implements Effects, Rows.Table {
     public void promote(long currentTerm, int votedFor) {
         votes.promote(currentTerm, votedFor);
         outbox.votes(true);
-        links.greetAgain(); // it wants nothing more
+        links.repeatHandshake(); // it wants nothing more
     }
 
     @Override

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class NodeRunner<R extends @Nullable Object> {
     /** {@link #close} waits for so long, and as long again once it has interrupted the program's code. */
-    public static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+    public static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long STATUS_TIMEOUT_MS = 1_000;
     private static final long STATUS_POLL_NS = 20_000;
@@ -75,7 +75,7 @@ public final class NodeRunner<R extends @Nullable Object> {
     private volatile NodeThread first;
     private volatile NodeThread second;
     private final String name;
-    private final long patienceNs;
+    private final long takeOverNs;
     private final LoopIdle idle;
     private final NodeLog log;
     private final Warnings warnings;
@@ -112,7 +112,7 @@ public final class NodeRunner<R extends @Nullable Object> {
         parts.reads.compareWith(System::currentTimeMillis);
         status = cycle.status();
         metrics = NodeReports.metrics(parts, status);
-        patienceNs = config.heartbeatInterval().toNanos() / 2;
+        takeOverNs = config.heartbeatInterval().toNanos() / 2;
         first = new NodeThread(this, name + "-loop", () -> run(true));
         second = new NodeThread(this, name + "-watch", () -> run(false));
         loop = first;
@@ -208,21 +208,21 @@ public final class NodeRunner<R extends @Nullable Object> {
         Thread.currentThread().setName(name + "-watch");
         long call = LoopOwner.FREE;
         long sinceNs = 0;
-        int looks = 0;
+        int polls = 0;
         while (!ended) {
             if (!loop.isInUserCode()) {
                 parts.loopOwner.awaitCall(REST_NS);
             }
-            LockSupport.parkNanos(this, patienceNs / 2);
+            LockSupport.parkNanos(this, takeOverNs / 2);
             warnings.logNews();
             final long inCall = parts.loopOwner.call();
-            warnings.lookAtCompletions(inCall == LoopOwner.FREE && loop.isInUserCode(), loop);
+            warnings.pollCompletions(inCall == LoopOwner.FREE && loop.isInUserCode(), loop);
             final long seen = inCall == LoopOwner.FREE ? -cycle.forces().underWay() : inCall;
             if (seen != call) {
                 call = seen;
                 sinceNs = System.nanoTime();
-                looks = 0;
-            } else if (seen != LoopOwner.FREE && ++looks >= 2 && System.nanoTime() - sinceNs >= patienceNs
+                polls = 0;
+            } else if (seen != LoopOwner.FREE && ++polls >= 2 && System.nanoTime() - sinceNs >= takeOverNs
                 && (seen > 0 ? parts.loopOwner.take(seen) : cycle.forces().take(-seen))) {
                 final NodeThread former = loop;
                 loop = first.isCurrent() ? first : second;
@@ -463,11 +463,11 @@ public final class NodeRunner<R extends @Nullable Object> {
     }
 
     /** Lets the commands under way finish, and hands leadership over. A thread of this node waits for neither. */
-    public void withdraw(Duration patience) {
-        final long deadlineNs = System.nanoTime() + TimeUnit.NANOSECONDS.convert(patience);
+    public void withdraw(Duration timeout) {
+        final long deadlineNs = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         final CompletableFuture<Boolean> drained = parts.drain.begin();
         if (!NodeThread.isOf(this)) {
-            await(drained, patience, () -> false);
+            await(drained, timeout, () -> false);
             stopLeading(deadlineNs);
         }
     }
@@ -487,14 +487,14 @@ public final class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** Ends the node. Interrupts the program's code after {@code patienceNs}, and returns after twice that. */
-    public void close(long patienceNs) {
+    /** Ends the node. Interrupts the program's code after {@code timeoutNs}, and returns after twice that. */
+    public void close(long timeoutNs) {
         running = false;
         idle.wake();
-        if (!NodeThread.isOf(this) && !haveEnded(patienceNs)) {
+        if (!NodeThread.isOf(this) && !haveEnded(timeoutNs)) {
             first.interrupt(); // which reaches the program's code alone
             second.interrupt();
-            if (!haveEnded(patienceNs)) {
+            if (!haveEnded(timeoutNs)) {
                 final NodeThread stays = !ended ? loop : first.thread().isAlive() ? first : second;
                 final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
                 log.warn(what + stays.thread().getName() + ", which has not come back from " + stays.place()
@@ -510,8 +510,8 @@ public final class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    private boolean haveEnded(long patienceNs) {
-        final long deadlineNs = System.nanoTime() + patienceNs;
+    private boolean haveEnded(long timeoutNs) {
+        final long deadlineNs = System.nanoTime() + timeoutNs;
         boolean over = false;
         while (!over && System.nanoTime() - deadlineNs < 0) {
             final boolean firstIsOver = first.awaitEnd();

@@ -27,7 +27,7 @@ final class Warnings {
     private volatile boolean otherClusterIsLogged;
     private volatile Throwable thrown;
     private volatile long logThrownNs = System.nanoTime();
-    private long lookedNs = System.nanoTime();
+    private long polledNs = System.nanoTime();
     private long inCompletionNs;
     private boolean completionIsTold;
 
@@ -39,13 +39,13 @@ final class Warnings {
     /** Logs what has come up since the last call, or later where there is no memory for words. */
     void logNews() {
         try {
-            look();
+            poll();
         } catch (OutOfMemoryError e) {
             // the loop finds it out as well, and says so
         }
     }
 
-    private void look() {
+    private void poll() {
         logSlowApply(parts.applier.worthTelling());
         logSnapshotTrouble(parts.snapshots.worthTelling());
         logQuorumTrouble(parts.trouble.worthTelling());
@@ -72,7 +72,8 @@ final class Warnings {
     }
 
     private void logAttendance() {
-        for (Attendance.Notice notice = parts.attendance.poll(); notice != null; notice = parts.attendance.poll()) {
+        final Attendance attendance = parts.attendance;
+        for (Attendance.Notice notice = attendance.nextNotice(); notice != null; notice = attendance.nextNotice()) {
             if (notice.kind() == Attendance.Kind.BACK) {
                 log.info(notice.describe());
             } else {
@@ -148,11 +149,11 @@ final class Warnings {
      * Logs a completion that blocks. Each look finds the loop in one: it is the same, or they leave time for nothing
      * else. The watching thread only.
      */
-    void lookAtCompletions(boolean inOne, NodeThread loop) {
+    void pollCompletions(boolean inOne, NodeThread loop) {
         final long nowNs = System.nanoTime();
         // A long gap between two looks is a pause of the whole process.
-        inCompletionNs += Math.min(nowNs - lookedNs, LONG_COMPLETION_NS / 4);
-        lookedNs = nowNs;
+        inCompletionNs += Math.min(nowNs - polledNs, LONG_COMPLETION_NS / 4);
+        polledNs = nowNs;
         if (!inOne) {
             inCompletionNs = 0;
             completionIsTold = false;

@@ -183,7 +183,7 @@ public final class Wiring<R> {
         outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
             identity.storeId(), identity.voter(), config.advertise());
         final long bufferBytes = Math.min(heapBytes / HEAP_SHARE, Credentials.MOST_BUFFERED);
-        outbox.greetWith(bufferBytes == Credentials.MOST_BUFFERED ? Credentials.HAS_SNAPSHOT_ROOM : 0);
+        outbox.addHandshakeFlags(bufferBytes == Credentials.MOST_BUFFERED ? Credentials.HAS_SNAPSHOT_ROOM : 0);
         deferred = new DeferredAppends(this::logIsBusy, bufferBytes, config.electionTimeout().toNanos());
         attendance = new Attendance(links, transport, config.electionTimeout().toNanos());
 
@@ -265,7 +265,7 @@ public final class Wiring<R> {
             sessionMachine = sessions;
             forwarded = new ForwardedEntries(config, core, log, configurations, rows, proposals, stages, credentials,
                 outbox, sessions::isInUse, backlog);
-            outbox.greetWith(Credentials.HAS_SESSIONS);
+            outbox.addHandshakeFlags(Credentials.HAS_SESSIONS);
             submissions = new Submissions(config,
                 new LeaderRoute(core, links, credentials, outbox, forwarded, this::isCaughtUp),
                 sessions.limits(), StateHash.of(identity.storeId(), storage.boot()) ^ random.nextLong(),

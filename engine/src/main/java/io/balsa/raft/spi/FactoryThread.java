@@ -29,7 +29,7 @@ final class FactoryThread {
     }
 
     /** Returns the thread once it runs the task. After an exception the task never runs. */
-    Thread start(ThreadFactory factory, long patienceNs) {
+    Thread start(ThreadFactory factory, long timeoutNs) {
         final Thread thread = make(factory);
         final Thread.UncaughtExceptionHandler programs = thread.getUncaughtExceptionHandler();
         thread.setUncaughtExceptionHandler((ended, e) -> {
@@ -42,7 +42,7 @@ final class FactoryThread {
         made = thread;
         thread.start();
         final long startedNs = System.nanoTime();
-        while (!taken.get() && thread.isAlive() && System.nanoTime() - startedNs < patienceNs) {
+        while (!taken.get() && thread.isAlive() && System.nanoTime() - startedNs < timeoutNs) {
             LockSupport.parkNanos(this, LOOK_NS);
         }
         if (!taken.compareAndSet(false, true)) {
@@ -50,7 +50,7 @@ final class FactoryThread {
         }
         final Throwable cause = thrown;
         throw refusal("made a thread that " + (cause != null ? "threw " + firstLine(cause) + " before its task"
-            : thread.isAlive() ? "has not begun its task in " + TimeUnit.NANOSECONDS.toMillis(patienceNs) + " ms"
+            : thread.isAlive() ? "has not begun its task in " + TimeUnit.NANOSECONDS.toMillis(timeoutNs) + " ms"
                 : "ended without running its task"),
             cause);
     }

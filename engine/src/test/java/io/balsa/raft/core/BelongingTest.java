@@ -163,7 +163,7 @@ class BelongingTest {
     @Test
     @DisplayName("the greeting of a newcomer that has no row changes nothing")
     void aNewcomerWithoutARowIsIgnored() {
-        leader().forgets().hears(new Message.Greeting(9, true)).saysNothing().hasRole(Role.LEADER);
+        leader().forgets().hears(new Message.Handshake(9, true)).saysNothing().hasRole(Role.LEADER);
     }
 
     @Test

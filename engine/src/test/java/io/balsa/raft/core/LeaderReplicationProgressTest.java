@@ -24,7 +24,7 @@ class LeaderReplicationProgressTest {
     private static final long ROUND_TRIP_MS = 8;
     private static final long RETRY_MS = ROUND_TRIP_MS / 4;
     private static final long SILENCE_MS = 2 * HEARTBEAT_MS;
-    private static final long PATIENCE_MS = SILENCE_MS + 2 * ROUND_TRIP_MS;
+    private static final long SILENCE_LIMIT_MS = SILENCE_MS + 2 * ROUND_TRIP_MS;
     private static final int ROW = 0;
     private static final long NOW_NS = 1_000;
 
@@ -103,15 +103,15 @@ class LeaderReplicationProgressTest {
 
     @Test
     @DisplayName("the leader wakes when its patience with a silent follower ends, if that is before the empty message")
-    void theLeaderWakesWhenItsPatienceEnds() {
-        assertRests(5, streaming().proposes(1).waits(PATIENCE_MS - 5));
+    void theLeaderWakesWhenASilenceTimesOut() {
+        assertRests(5, streaming().proposes(1).waits(SILENCE_LIMIT_MS - 5));
     }
 
     @Test
     @DisplayName("a follower that is left to the transport wakes the leader only for heartbeats")
     void aStalledFollowerWakesTheLeaderOnlyForHeartbeats() {
         final Server leader = streaming().proposes(1).transportHolds(2, true);
-        assertRests(RETRY_MS, leader.waits(PATIENCE_MS - 1));
+        assertRests(RETRY_MS, leader.waits(SILENCE_LIMIT_MS - 1));
         assertRests(HEARTBEAT_MS - 1, leader.waits(1).knowsOf(2, 2, 4));
     }
 
@@ -154,7 +154,7 @@ class LeaderReplicationProgressTest {
     void aSnapshotKeepsTheLeaderAwakeOnlyWhileItsFollowerIsHeard() {
         final Server leader = elected(first().withLogTerms(1, 1, 1).compactedTo(2));
         leader.core().onLoss(2, 1, leader.nowNs()); // it needs entry 2, the last one that is gone
-        assertRests(RETRY_MS, leader.waits(PATIENCE_MS - 1).knowsOf(2, 0, 2));
+        assertRests(RETRY_MS, leader.waits(SILENCE_LIMIT_MS - 1).knowsOf(2, 0, 2));
         assertRests(HEARTBEAT_MS - 1, leader.waits(1));
         assertRests(RETRY_MS, leader.hears(snapshotAnswer(2, 2)));
     }

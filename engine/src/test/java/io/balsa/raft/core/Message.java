@@ -93,7 +93,7 @@ sealed interface Message {
     }
 
     /** A greeting, as far as it matters to the core: whether the sender's directory is that of a newcomer. */
-    record Greeting(int from, boolean isNew) implements Message {
+    record Handshake(int from, boolean isNew) implements Message {
         @Override
         public void reach(Server server) {
             server.core().belonging().onNewcomer(from, isNew ? from : 0);

@@ -61,7 +61,7 @@ class ReadinessTest {
     @DisplayName("a follower is not ready once its disk is stuck")
     void aStuckFollowerIsNotReady() {
         disk.fallBehind(true);
-        disk.look(START_NS + STALL_NS - 1);
+        disk.poll(START_NS + STALL_NS - 1);
         assertTrue(readiness.isReady(START_NS + STALL_NS - 1));
         assertFalse(readiness.isReady(START_NS + STALL_NS));
     }

@@ -175,7 +175,7 @@ class ReconfigurationTest {
     @DisplayName("a newcomer that was close once and has been cut off since does not become a voter")
     void aNewcomerThatWasCloseOnceNeedNotBe() {
         final Server leader = leader();
-        leader.hears(new Message.Greeting(4, true));
+        leader.hears(new Message.Handshake(4, true));
         leader.changesTo(1, 2, 3, 4).persists().hears(ack(4, 2).ofNonVoter());
         leader.waits(1).hears(ack(4, 2).ofNonVoter()); // a round has ended
         for (long ms = 0; ms <= TIMEOUT_MS; ms += HEARTBEAT_MS) { // the entry is not committed until then
@@ -194,7 +194,7 @@ class ReconfigurationTest {
     /** Server 1 has led alone for a while, and has just begun the joint phase with a second voter. */
     private Server leaderThatNeedsItsNewcomer() {
         final Server leader = server(1).of(2).foundedBy(1, said).withNoOp().withCheckQuorum().waits(0).persists();
-        leader.waits(10 * TIMEOUT_MS).hears(new Message.Greeting(2, true));
+        leader.waits(10 * TIMEOUT_MS).hears(new Message.Handshake(2, true));
         leader.changesTo(1, 2).persists().hears(ack(2, 2).ofNonVoter()).waits(1).hears(ack(2, 2).ofNonVoter());
         assertVoters(leader.hears(ack(2, 2).ofNonVoter()), 1, 2);
         return leader;
@@ -225,7 +225,7 @@ class ReconfigurationTest {
         leader.core().belonging().onNewcomer(4, sinceWiped);
         leader.waits(1).hears(ack(4, 2).ofNonVoter());
         assertVoters(leader, 1, 2, 3);
-        leader.hears(new Message.Greeting(4, true)).hears(ack(2, 2), ack(4, 2).ofNonVoter());
+        leader.hears(new Message.Handshake(4, true)).hears(ack(2, 2), ack(4, 2).ofNonVoter());
         assertVoters(leader, 1, 2, 3, 4);
     }
 

@@ -348,7 +348,7 @@ final class Server implements Effects {
     Server greets() {
         for (int peer = 1; peer <= members; peer++) {
             if (peer != id) {
-                send(peer, new Message.Greeting(id, core().belonging().asksToJoin()));
+                send(peer, new Message.Handshake(id, core().belonging().asksToJoin()));
             }
         }
         return this;

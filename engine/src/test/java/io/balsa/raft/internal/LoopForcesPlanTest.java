@@ -30,7 +30,7 @@ class LoopForcesPlanTest {
 
     private boolean plansAfter(long waitNs, long reads, long heartbeats) {
         nowNs += waitNs;
-        forces.lookForReads(reads, heartbeats, nowNs);
+        forces.noteReads(reads, heartbeats, nowNs);
         return forces.plan(true, nowNs);
     }
 

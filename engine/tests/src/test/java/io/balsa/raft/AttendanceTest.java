@@ -23,7 +23,7 @@ class AttendanceTest {
     }
 
     private List<String> lines(int id) {
-        return Stream.generate(group.parts(id).attendance::poll).takeWhile(Objects::nonNull)
+        return Stream.generate(group.parts(id).attendance::nextNotice).takeWhile(Objects::nonNull)
             .map(Attendance.Notice::describe).toList();
     }
 

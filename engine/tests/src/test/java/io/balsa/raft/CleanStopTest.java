@@ -38,7 +38,7 @@ class CleanStopTest {
     }
 
     @Test
-    void aStopEndsWhenItsPatienceDoes() throws InterruptedException {
+    void aStopEndsAtItsTimeout() throws InterruptedException {
         try (NodeGroup nodes = new NodeGroup(1, ELECTION, HEARTBEAT)) {
             final RaftNode<Integer> node = nodes.node(nodes.leader());
             nodes.machine(1).dwellOn(0);

@@ -90,17 +90,17 @@ class HandshakeTest {
     void aPeerThatDoesNotAnswerIsLookedForAgain() {
         final RaftAgent<Long> one = agent(1);
         final RaftAgent<Long> two = agent(2);
-        final long patienceNs = 2 * RaftConfig.of(1, List.of(1, 2)).electionTimeout().toNanos();
+        final long silenceNs = 2 * RaftConfig.of(1, List.of(1, 2)).electionTimeout().toNanos();
         network.port(1).loses[1][Transport.CONTROL] = true; // as when it has moved: it hears nobody, and is heard
-        run(one, two, 0, patienceNs - CYCLE_NS);
+        run(one, two, 0, silenceNs - CYCLE_NS);
         assertEquals(0, network.port(1).lookedFor[1]);
-        run(one, two, patienceNs, 2 * patienceNs);
+        run(one, two, silenceNs, 2 * silenceNs);
         assertTrue(network.port(1).lookedFor[1] > 0, "two greets any run of one, and answers none");
 
         network.heal();
-        run(one, two, 2 * patienceNs, 4 * patienceNs);
+        run(one, two, 2 * silenceNs, 4 * silenceNs);
         final int before = network.port(1).lookedFor[1];
-        run(one, two, 4 * patienceNs, 8 * patienceNs);
+        run(one, two, 4 * silenceNs, 8 * silenceNs);
         assertEquals(before, network.port(1).lookedFor[1], "it answers: nobody looks for it");
     }
 

@@ -124,19 +124,19 @@ class InboxTest {
 
     @Test
     @DisplayName("a node without a leader greets the one that a peer follows, though nobody has told it that server")
-    void theLeaderOfAPeerIsGreeted() {
+    void theLeaderOfAPeerGetsAHandshake() {
         final RaftAgent<Long> alone = agentOfTwo();
-        final long greetingsBefore = network.port(1).controlFrames.get(2);
+        final long sentBefore = network.port(1).controlFrames.get(2);
         final Outbox peer = outbox(MemoryStorage.CLUSTER, PEER_BOOT, Links.UNKNOWN);
         AgentGroup.introduced(peer, 0, 3, "there").hello(0, true);
         alone.doWork(2);
-        assertEquals(greetingsBefore, network.port(1).controlFrames.get(2), "the members are fixed, 3 is none");
+        assertEquals(sentBefore, network.port(1).controlFrames.get(2), "the members are fixed, 3 is none");
         AgentGroup.introduced(peer, 5, 3, "").hello(0, true);
         alone.doWork(3);
-        assertEquals(greetingsBefore, network.port(1).controlFrames.get(2), "the peer follows nobody");
+        assertEquals(sentBefore, network.port(1).controlFrames.get(2), "the peer follows nobody");
         AgentGroup.introduced(peer, 5, 3, "there").hello(0, true);
         alone.doWork(4);
-        assertEquals(greetingsBefore + 1, network.port(1).controlFrames.get(2));
+        assertEquals(sentBefore + 1, network.port(1).controlFrames.get(2));
     }
 
     @Test

@@ -113,7 +113,7 @@ final class Loopback {
         /** By peer: how often it was to be looked for again. */
         final int[] lookedFor;
         /** Whether its greetings lose their flags, as those of an earlier version lack them. */
-        boolean greetsWithoutFlags;
+        boolean dropsHandshakeFlags;
         /** Frames of this template are accepted, and kept in {@link #held} instead of being sent. */
         int holdsTemplate;
         final List<byte[]> held = new ArrayList<>();
@@ -162,7 +162,7 @@ final class Loopback {
                 buffer.getBytes(offset, held.getLast());
                 return ACCEPTED;
             }
-            if (greetsWithoutFlags) {
+            if (dropsHandshakeFlags) {
                 new EnvelopeEncoder().wrap((MutableDirectBuffer) buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH)
                     .reserved(0);
             }

@@ -235,7 +235,7 @@ class MembersTest {
 
     @Test
     @DisplayName("a member that is down stays where the operator has moved it, whatever its last greeting said")
-    void anOldGreetingUndoesNoMove() {
+    void anOldHandshakeUndoesNoMove() {
         final AgentGroup group = named(3);
         group.network.port(3).at = "former";
         runsLevel(group, 3, Levels.newest());

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a state on disk is committed, what its marks let go, and what a node starts from. */
 class OnDiskTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     /** Ten commands of 64 bytes. */
     private static final long CHECKPOINT_BYTES = 770;
 
@@ -188,11 +188,11 @@ class OnDiskTest {
         group = new AgentGroup(1, 1024, 256, 64 << 10, this::machine);
         group.restarts(1, machine(1), MemoryStorage::foundedToday);
         group.elect(1);
-        final CommandId id = new CommandId(done(group.agent(1).openSession(PATIENCE)).orElseThrow(), 1, 1);
-        assertEquals(1, done(group.agent(1).submit(id, new byte[8], PATIENCE)).orElseThrow());
+        final CommandId id = new CommandId(done(group.agent(1).openSession(CALL_TIMEOUT)).orElseThrow(), 1, 1);
+        assertEquals(1, done(group.agent(1).submit(id, new byte[8], CALL_TIMEOUT)).orElseThrow());
         restarts(1);
         group.elect(1);
-        assertEquals(1, done(group.agent(1).submit(id, new byte[8], PATIENCE)).orElseThrow());
+        assertEquals(1, done(group.agent(1).submit(id, new byte[8], CALL_TIMEOUT)).orElseThrow());
         assertEquals(List.of(1L, 0), List.of(counter(1).count, counter(1).applied));
         wrapper = machine -> machine;
         assertRefusal("has sessions and this state machine has none", MemoryStorage::reopened);
@@ -205,9 +205,9 @@ class OnDiskTest {
         group = new AgentGroup(1, 1024, 256, 64 << 10, this::machine);
         group.restarts(1, machine(1), MemoryStorage::foundedToday);
         group.elect(1);
-        final long session = done(group.agent(1).openSession(PATIENCE)).orElseThrow();
+        final long session = done(group.agent(1).openSession(CALL_TIMEOUT)).orElseThrow();
         for (int sequence = 1; sequence <= 10; sequence++) {
-            done(group.agent(1).submit(new CommandId(session, sequence, 1), new byte[8], PATIENCE)).orElseThrow();
+            done(group.agent(1).submit(new CommandId(session, sequence, 1), new byte[8], CALL_TIMEOUT)).orElseThrow();
         }
         wrapper = machine -> ExactlyOnce.of(machine, padded, SessionLimits.DEFAULT.withReplyBytes(25_000));
         restarts(1);
@@ -216,7 +216,7 @@ class OnDiskTest {
             NodeReports.metrics(group.parts(1), status(1)).replies());
         group.elect(1);
         assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE),
-            done(group.agent(1).submit(new CommandId(session, 1), new byte[8], PATIENCE)));
+            done(group.agent(1).submit(new CommandId(session, 1), new byte[8], CALL_TIMEOUT)));
         assertEquals(List.of(10L, 0), List.of(counter(1).count, counter(1).applied));
     }
 

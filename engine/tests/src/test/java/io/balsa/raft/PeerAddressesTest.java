@@ -30,7 +30,7 @@ class PeerAddressesTest {
 
     /** Making a peer's buffers anew for each greeting would keep all loops too busy to hold on to a leader. */
     @Test
-    void theSilenceOfANewcomerCountsFromItsFirstGreeting() {
+    void theSilenceOfANewcomerCountsFromItsFirstHandshake() {
         final FedNode node = FedNode.leader();
         node.waits(100);
         node.takes(new ScriptedPeer(4).hello(Wish.TO_JOIN, BooleanType.NO, "d").stream().map(frame -> {
@@ -63,7 +63,7 @@ class PeerAddressesTest {
     }
 
     @Test
-    void aGreetingToAFormerRunStillTellsWhereItsSenderIs() {
+    void aHandshakeToAFormerRunStillTellsWhereItsSenderIs() {
         final AgentGroup group = group(2);
         group.network.port(2).locate(1, "former");
         group.restarts(2, new Ledger(0));

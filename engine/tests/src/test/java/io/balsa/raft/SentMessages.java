@@ -49,7 +49,7 @@ final class SentMessages {
     /** Name, bytes, and what they say, in a line each. */
     static List<String> written() {
         final SentMessages messages = new SentMessages();
-        messages.greet();
+        messages.sendHandshake();
         messages.elect();
         messages.append();
         messages.answer();
@@ -57,7 +57,7 @@ final class SentMessages {
         return messages.lines;
     }
 
-    private void greet() {
+    private void sendHandshake() {
         final HelloEncoder hello = new HelloEncoder().wrapAndApplyHeader(frame, 0, header);
         address(hello.envelope());
         hello.storeId(101).term(102).knownBoot(103).knownStore(104).keptTerm(105).keptIndex(106)

@@ -155,7 +155,7 @@ class SnapshotTransferTest {
     @DisplayName("a follower of an earlier version is sent no more than the 2 MiB that it buffers")
     void noMoreThanAnEarlierVersionBuffers() {
         nodeThreeIsBehind(3 * MEGABYTE, 64L << 20);
-        group.network.port(3).greetsWithoutFlags = true;
+        group.network.port(3).dropsHandshakeFlags = true;
         ledgers.set(2, new Ledger(3 * MEGABYTE));
         group.restarts(3, ledgers.get(2));
         group.network.heal();

@@ -182,7 +182,7 @@ public final class Applier<R> {
         if (loopOwner.isAway()) {
             wakeups.flush();
             if (!loopOwner.isBack()) {
-                lookWhetherItIsStuck();
+                checkStuck();
                 return 0;
             }
             loopOwner.pickUp();
@@ -452,7 +452,7 @@ public final class Applier<R> {
         }
     }
 
-    private void lookWhetherItIsStuck() {
+    private void checkStuck() {
         final long soFarNs = clock.getAsLong() - call.startedNs;
         if (soFarNs > STUCK * slowNs && call.kind != ApplyCall.Kind.RESTORE
             && (worthTelling == null || worthTelling.over())) {

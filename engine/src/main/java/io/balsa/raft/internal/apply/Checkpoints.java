@@ -26,7 +26,7 @@ public final class Checkpoints {
 
     /** Of the entries applied since the last checkpoint. */
     private long bytes;
-    private long lookedNs;
+    private long polledNs;
     private long unchangedNs;
     private boolean isOverdue;
     private boolean isForcing;
@@ -45,7 +45,7 @@ public final class Checkpoints {
         everyBytes = snapshotEveryBytes == 0 ? MOST_BYTES : Math.min(snapshotEveryBytes, MOST_BYTES);
         this.lane = lane;
         this.onForced = onForced;
-        lookedNs = nowNs;
+        polledNs = nowNs;
         unchangedNs = nowNs;
     }
 
@@ -64,8 +64,8 @@ public final class Checkpoints {
     }
 
     /** Lets changes age; called once in a heartbeat interval. */
-    public void look(long nowNs) {
-        lookedNs = nowNs;
+    public void poll(long nowNs) {
+        polledNs = nowNs;
         if (!hasChanges()) {
             unchangedNs = nowNs;
         }
@@ -87,7 +87,7 @@ public final class Checkpoints {
     /** The state after this entry is committed. Its force takes the place of one that still waits. */
     void committed(long index, OnDisk.Force force) {
         bytes = 0;
-        unchangedNs = lookedNs;
+        unchangedNs = polledNs;
         isOverdue = false;
         waiting = new Unforced(index, force);
         newest = waiting;

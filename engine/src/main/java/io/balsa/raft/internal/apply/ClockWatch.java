@@ -33,12 +33,12 @@ public final class ClockWatch {
     }
 
     /** Compares the members' clocks, and keeps what was last known of the group's date. */
-    void lookAtClocks() {
-        look(dateAheadMs);
+    void pollClocks() {
+        poll(dateAheadMs);
     }
 
     /** @param dateAheadMs how far the group's date is ahead of this node's clock, or {@link Clocks#UNKNOWN} */
-    void look(long dateAheadMs) {
+    void poll(long dateAheadMs) {
         this.dateAheadMs = dateAheadMs;
         long rows = 0;
         for (int row = 0; row < links.rows().count(); row++) {

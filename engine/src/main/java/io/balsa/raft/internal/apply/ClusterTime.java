@@ -40,7 +40,7 @@ public final class ClusterTime {
     private final ClockWatch watch;
     /** Read anew for each command: the process may have been paused since its cycle began. */
     private final LongSupplier monotonicNs;
-    private final long patienceNs;
+    private final long electionTimeoutNs;
     private final long heartbeatNs;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[FieldRanges.ELAPSED_TIME_BYTES]);
     /** The last time that was written; of elapsed times, only that there is one. */
@@ -74,7 +74,7 @@ public final class ClusterTime {
         this.clocks = clocks;
         this.monotonicNs = monotonicNs;
         watch = new ClockWatch(clocks, call.countsLifetimes);
-        patienceNs = config.electionTimeout().toNanos();
+        electionTimeoutNs = config.electionTimeout().toNanos();
         heartbeatNs = config.heartbeatInterval().toNanos();
         reviewNs = clocks.nowNs();
     }
@@ -93,7 +93,7 @@ public final class ClusterTime {
      *
      * @return how many entries were written
      */
-    int look() {
+    int poll() {
         seeChanges();
         final boolean tellsTime = core.role() == Role.LEADER && !lacksLevel() && knowsLastTime();
         call.tellLag(!isMonotonic() && (!tellsTime || clocks.lags(writtenMs)));
@@ -119,17 +119,18 @@ public final class ClusterTime {
         reviewNs = clocks.nowNs() + heartbeatNs;
         final long agreedMs = clocks.agreedMs();
         isOverdue = tellsTime
-            && (monotonicNs.getAsLong() - countedNs >= TIMEOUTS_UNWRITTEN * patienceNs || dateHasLeapt(agreedMs));
+            && (monotonicNs.getAsLong() - countedNs >= TIMEOUTS_UNWRITTEN * electionTimeoutNs
+                || dateHasLeapt(agreedMs));
         isReviewOwed = applier.isAway();
         if (!tellsTime || agreedMs == Clocks.UNKNOWN) {
-            watch.look(Clocks.UNKNOWN);
+            watch.poll(Clocks.UNKNOWN);
         } else if (!counts()) {
-            watch.look(Math.max(writtenMs, agreedMs) - clocks.ownMs());
+            watch.poll(Math.max(writtenMs, agreedMs) - clocks.ownMs());
         } else if (isReviewOwed) {
-            watch.lookAtClocks();
+            watch.pollClocks();
         } else {
             final long latestMs = clocks.latestMs();
-            watch.look(latestMs == Clocks.UNBOUNDED ? Clocks.UNKNOWN
+            watch.poll(latestMs == Clocks.UNBOUNDED ? Clocks.UNKNOWN
                 : ElapsedTime.dateAfter(call.date, elapsedMs(), agreedMs, latestMs) - clocks.ownMs());
         }
     }
@@ -171,7 +172,7 @@ public final class ClusterTime {
     /** Tells whether the clocks are well ahead of the date in the log, as after a restart or a step. */
     private boolean dateHasLeapt(long agreedMs) {
         return counts() && agreedMs != Clocks.UNKNOWN
-            && (writtenAheadMs == Clocks.UNKNOWN || aheadMs(agreedMs) - writtenAheadMs > patienceNs / NS_PER_MS);
+            && (writtenAheadMs == Clocks.UNKNOWN || aheadMs(agreedMs) - writtenAheadMs > electionTimeoutNs / NS_PER_MS);
     }
 
     private long aheadMs(long agreedMs) {
@@ -184,7 +185,7 @@ public final class ClusterTime {
             waitTerm = core.currentTerm();
             waitNs = clocks.nowNs();
         }
-        return clocks.nowNs() - waitNs >= patienceNs;
+        return clocks.nowNs() - waitNs >= electionTimeoutNs;
     }
 
     private boolean lacksLevel() {
@@ -246,7 +247,7 @@ public final class ClusterTime {
             && (writtenTerm != core.currentTerm() || writtenIndex <= applier.appliedIndex());
     }
 
-    /** When {@link #look} has something to do although nothing has come. */
+    /** When {@link #poll} has something to do although nothing has come. */
     long dueNs() {
         if (core.role() != Role.LEADER) {
             return clocks.readingDueNs();

@@ -24,7 +24,7 @@ final class FeedHorizon {
     }
 
     /** Called in every cycle, after the applier and before the other methods. */
-    void look() {
+    void poll() {
         usesCopy = sessions != null && applier.isAway();
         if (sessions != null && applier.isJustBack()) {
             copiedIndex = applier.appliedIndex();

@@ -64,7 +64,7 @@ public final class Feeds {
     /** Serves the requests; after the applier. Returns how much was done. */
     public int doWork(long nowNs) {
         int work = take(nowNs);
-        horizon.look();
+        horizon.poll();
         final boolean mayRead = !applier.restores();
         if (waiting.isEmpty() || (nowNs < dueNs && (!mayRead || seenIndex == horizon.lastIndex()))) {
             return work;

@@ -21,7 +21,7 @@ final class Stopwatch {
     private long readNs;
     private int lapCalls;
     private int callsLeft;
-    private int looks;
+    private int polls;
 
     Stopwatch(LongSupplier clock, LoopOwner loopOwner, long budgetNs) {
         this.clock = clock;
@@ -43,7 +43,7 @@ final class Stopwatch {
 
     /** Returns when the lap of the call that begins now began. */
     long beforeCall() {
-        if (callsLeft == 0 || looks != loopOwner.looks()) {
+        if (callsLeft == 0 || polls != loopOwner.polls()) {
             beginLap();
         }
         return readNs;
@@ -51,7 +51,7 @@ final class Stopwatch {
 
     /** Returns the time if the call has ended its lap, and otherwise when that lap began. */
     long afterCall() {
-        if (--callsLeft == 0 || looks != loopOwner.looks()) {
+        if (--callsLeft == 0 || polls != loopOwner.polls()) {
             final long beganNs = readNs;
             readNs = clock.getAsLong();
             callsLeft = 0;
@@ -76,7 +76,7 @@ final class Stopwatch {
     }
 
     private void beginLap() {
-        looks = loopOwner.looks();
+        polls = loopOwner.polls();
         readNs = clock.getAsLong();
         callsLeft = lapCalls;
     }

@@ -25,7 +25,7 @@ public final class TimedProposals<R> extends Proposals<R> {
     @Override
     public int drain(int limit) {
         cycleHasTime = false;
-        return time.look() + super.drain(limit);
+        return time.poll() + super.drain(limit);
     }
 
     @Override

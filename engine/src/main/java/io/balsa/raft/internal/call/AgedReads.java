@@ -43,7 +43,7 @@ final class AgedReads {
     }
 
     /** Called at the beginning of a cycle: lets those read for whom the state is new enough, the others must ask. */
-    void look(long nowNs, long appliedIndex, ReadIndexRequests requests) {
+    void poll(long nowNs, long appliedIndex, ReadIndexRequests requests) {
         if (standstill != null) {
             standstill.begin(nowNs);
         }

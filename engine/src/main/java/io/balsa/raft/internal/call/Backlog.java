@@ -47,7 +47,7 @@ public final class Backlog {
     }
 
     /** Notes what the last cycle has left unapplied. Called at the start of each cycle. */
-    public void look(long nowNs, long commitIndex, long applied) {
+    public void poll(long nowNs, long commitIndex, long applied) {
         appliedIndex = applied;
         if (applied >= commitIndex) {
             onCaughtUp();

@@ -176,7 +176,7 @@ public final class Changes {
     }
 
     /** The end of a cycle. */
-    public void look(long nowNs) {
+    public void poll(long nowNs) {
         if (!asked.isEmpty() || !waiting.isEmpty()) {
             asked.drainTo(waiting);
             if (core.role() == Role.LEADER) {
@@ -186,7 +186,7 @@ public final class Changes {
                 waiting.clear();
             }
         }
-        forwarded.look(nowNs);
+        forwarded.poll(nowNs);
     }
 
     private void passOn(Asked one) {
@@ -206,7 +206,7 @@ public final class Changes {
         if (!hadBegun && one.turn != ANY_TURN && one.turn != turn) {
             return one.outcome.complete(new ChangeOutcome.NotLeader(core.leaderId()));
         }
-        final boolean answered = look(one, nowNs);
+        final boolean answered = poll(one, nowNs);
         if (answered || one.begun != hadBegun) {
             turn = turn + 1;
         }
@@ -222,7 +222,7 @@ public final class Changes {
     }
 
     /** Returns whether it is answered. */
-    private boolean look(Asked one, long nowNs) {
+    private boolean poll(Asked one, long nowNs) {
         final Members newest = (Members) configurations.newest();
         final long index = configurations.newestIndex();
         if (isDone(one.change, newest)) {

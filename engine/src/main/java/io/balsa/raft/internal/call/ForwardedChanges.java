@@ -82,7 +82,7 @@ public final class ForwardedChanges {
     }
 
     /** Sends what is due, and ends the requests whose leader is gone. */
-    void look(long nowNs) {
+    void poll(long nowNs) {
         if (open.isEmpty()) {
             return;
         }

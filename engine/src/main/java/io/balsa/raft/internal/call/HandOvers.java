@@ -63,16 +63,16 @@ public final class HandOvers {
     }
 
     /** The end of a cycle. */
-    public void look(long nowNs) {
+    public void poll(long nowNs) {
         if (asked.isEmpty() && waiting.isEmpty()) {
             return;
         }
         asked.drainTo(waiting);
-        waiting.removeIf(one -> one.outcome.isDone() || look(one, nowNs));
+        waiting.removeIf(one -> one.outcome.isDone() || poll(one, nowNs));
     }
 
     /** Returns whether it is answered. */
-    private boolean look(Request one, long nowNs) {
+    private boolean poll(Request one, long nowNs) {
         if (core.role() != Role.LEADER) {
             one.worthRepeating = !one.begun;
             return one.outcome.complete(one.begun ? Optional.empty() : Optional.of("this node does not lead"

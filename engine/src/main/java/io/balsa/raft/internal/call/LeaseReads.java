@@ -50,7 +50,7 @@ final class LeaseReads {
     }
 
     /** Called at the beginning of a cycle. Without a valid lease, the reads go on to {@code byRound}. */
-    void look(long nowNs, long appliedIndex, LeaderReads byRound) {
+    void poll(long nowNs, long appliedIndex, LeaderReads byRound) {
         if (wallMillis != null && core.leaseNs() > 0) {
             compareClocks(nowNs);
         }

@@ -27,7 +27,7 @@ public final class ReadIndexRequests {
     private final Callers callers;
     private final Freshness freshness;
     private final long repeatNs;
-    private final long patienceNs;
+    private final long timeoutNs;
 
     private int[] slot = new int[1];
     private long[] questionOf = new long[1];
@@ -52,17 +52,17 @@ public final class ReadIndexRequests {
 
     /**
      * @param repeatNs   a question is sent again when its answer is this late
-     * @param patienceNs callers wait so long for an answer; without a leader there is none
+     * @param timeoutNs callers wait so long for an answer; without a leader there is none
      */
     ReadIndexRequests(RaftCore core, Links links, Outbox outbox, Callers callers, Freshness freshness,
-                      long repeatNs, long patienceNs) {
+                      long repeatNs, long timeoutNs) {
         this.core = core;
         this.links = links;
         this.outbox = outbox;
         this.callers = callers;
         this.freshness = freshness;
         this.repeatNs = repeatNs;
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     /** Makes room for so many reads, a power of two. */
@@ -90,7 +90,7 @@ public final class ReadIndexRequests {
     }
 
     /** Sends what is to be sent, and lets nobody wait for ever. */
-    void look(long nowNs) {
+    void poll(long nowNs) {
         refuseWhoWaitsTooLong(nowNs);
         if (!isOpen && (answered != tail || isWanted)) {
             number++;
@@ -161,7 +161,7 @@ public final class ReadIndexRequests {
 
     /** Nobody has answered; or the leader is silent since, and the state may never come so far. */
     private void refuseWhoWaitsTooLong(long nowNs) {
-        while (head != tail && nowNs - askedNs[(int) head & mask] >= patienceNs
+        while (head != tail && nowNs - askedNs[(int) head & mask] >= timeoutNs
             && (head == answered || core.belonging().lacksLeader())) {
             answered = Math.max(answered, head + 1);
             callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.NOT_LEADER, core.leaderId());
@@ -180,7 +180,7 @@ public final class ReadIndexRequests {
         answered = tail;
     }
 
-    /** When {@link #look} has something to do although nothing has come. */
+    /** When {@link #poll} has something to do although nothing has come. */
     long dueNs() {
         return isOpen ? overdueNs : Long.MAX_VALUE;
     }

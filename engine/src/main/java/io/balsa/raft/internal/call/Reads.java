@@ -75,8 +75,8 @@ public final class Reads {
     public void at(long cycleNowNs, long anAppliedIndex) {
         nowNs = cycleNowNs;
         appliedIndex = anAppliedIndex;
-        aged.look(nowNs, appliedIndex, requests);
-        leased.look(nowNs, appliedIndex, atLeader);
+        aged.poll(nowNs, appliedIndex, requests);
+        leased.poll(nowNs, appliedIndex, atLeader);
     }
 
     /**
@@ -146,8 +146,8 @@ public final class Reads {
     }
 
     /** Called in every cycle before {@link RaftCore#onTime}, which sends what is asked for here. */
-    public void look() {
-        requests.look(nowNs);
+    public void poll() {
+        requests.poll(nowNs);
     }
 
     /** Called in every cycle after {@link RaftCore#onTime}: answers go out with what it sent. */
@@ -184,7 +184,7 @@ public final class Reads {
         requests.stop();
     }
 
-    /** When {@link #look} has something to do although nothing has come. */
+    /** When {@link #poll} has something to do although nothing has come. */
     public long dueNs() {
         return requests.dueNs();
     }

@@ -147,10 +147,10 @@ public final class HandshakeReceiver {
     public boolean take(MessageHeaderDecoder header, EnvelopeDecoder envelope, int row, DirectBuffer buffer, int offset,
                         int length, long nowNs) {
         if (!isWhole(header, buffer, offset, length)) {
-            greetAnyRun(row, nowNs);
+            handshakeAnyRun(row, nowNs);
             return false;
         }
-        lookForCopies(envelope);
+        stopIfCopy(envelope);
         final boolean isNewRun = envelope.fromBoot() != links.boot(row);
         if (hello.countsWhen() != countsWhen) {
             trouble.onOtherDurability(row);
@@ -170,7 +170,7 @@ public final class HandshakeReceiver {
                 && !links.isFormerRun(row, envelope.fromBoot(), hello.storeId())) {
                 addresses.onHello(envelope.from(), hello.at()); // or the answer would go to where it was before
             }
-            greetAnyRun(row, nowNs);
+            handshakeAnyRun(row, nowNs);
             return false;
         }
         fence.onHello(row, claim);
@@ -248,8 +248,8 @@ public final class HandshakeReceiver {
      * It takes us for a former run, or is one itself. Were we to name the run we take it for, and be wrong as well,
      * each would refuse the other's greetings for ever.
      */
-    private void greetAnyRun(int row, long nowNs) {
-        if (links.mayGreet(row, nowNs)) {
+    private void handshakeAnyRun(int row, long nowNs) {
+        if (links.mayHandshake(row, nowNs)) {
             outbox.helloToAnyRun(row);
         }
     }
@@ -265,7 +265,7 @@ public final class HandshakeReceiver {
         addresses.onHello(envelope.from(), address);
         if (version >= HelloDecoder.leaderAtSinceVersion()) {
             final String leaderAt = hello.leaderAt();
-            lookForLeader(hello.leaderId(), leaderAt);
+            locateLeader(hello.leaderId(), leaderAt);
             final int leaderRow = links.rowOf(hello.leaderId());
             if (leaderRow >= 0 && !leaderAt.isEmpty() && leaderAt.equals(credentials.address(leaderRow))
                 && hello.configurationIndex() > configurations.newestIndex()
@@ -297,7 +297,7 @@ public final class HandshakeReceiver {
      * A peer follows this leader. One that has lost its directory, or joins, may know only peers that do not lead; and
      * where both have moved, neither finds the other.
      */
-    private void lookForLeader(int leader, String address) {
+    private void locateLeader(int leader, String address) {
         final boolean maybeMember =
             links.rowOf(leader) >= 0 || mayComeFromAnybody() || hello.configurationIndex() > 0;
         if (!address.isEmpty() && core.belonging().lacksLeader() && maybeMember) {
@@ -321,7 +321,7 @@ public final class HandshakeReceiver {
      * A peer that knows a later run of this store than we are has met the original of which this is a copy. So has
      * one that remembers more of former runs than this one has kept.
      */
-    private void lookForCopies(EnvelopeDecoder envelope) {
+    private void stopIfCopy(EnvelopeDecoder envelope) {
         final boolean laterRun = hello.knownBoot() != Links.UNKNOWN
             && Links.isNoLaterRun(links.ownBoot(), hello.knownBoot());
         final boolean kept = hello.olderCopy() == BooleanType.NO || envelope.toBoot() != links.ownBoot();

@@ -50,11 +50,11 @@ public final class HandshakeTimers implements Rows.Table {
     }
 
     /** Called in every cycle. */
-    public void greet(long nowNs) {
+    public void sendDue(long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
-            if (!links.isFree(row) && (links.greetingIsDue(row, nowNs)
+            if (!links.isFree(row) && (links.handshakeIsDue(row, nowNs)
                 || ((core.awaitsWordOf(links.id(row)) || core.belonging().asksToBeNamed() || trouble.isSuspected())
-                    && links.mayGreet(row, nowNs)))) {
+                    && links.mayHandshake(row, nowNs)))) {
                 outbox.hello(row, false);
             }
         }
@@ -71,7 +71,7 @@ public final class HandshakeTimers implements Rows.Table {
     }
 
     /** Called at intervals. */
-    public void lookForSilentPeers(long nowNs) {
+    public void pollSilentPeers(long nowNs) {
         final int followed = core.belonging().leaderHeard();
         addresses.endLoan(followed < 0 || addresses.isLent(followed), 2 * electionTimeoutNs, nowNs);
         askForLeader(nowNs);
@@ -84,7 +84,7 @@ public final class HandshakeTimers implements Rows.Table {
             if (!links.isFree(row) && links.isSilent(row, 2 * electionTimeoutNs, nowNs)) {
                 transport.lookAgain(links.id(row));
                 if (!followsSomebody) {
-                    links.greetAgain(row); // it may have forgotten this node, or look for it elsewhere
+                    links.repeatHandshake(row); // it may have forgotten this node, or look for it elsewhere
                 }
                 forgetStranger(row, nowNs);
             }
@@ -107,7 +107,7 @@ public final class HandshakeTimers implements Rows.Table {
             if (askNs != 0) {
                 addresses.tryOtherAddresses();
                 addresses.nameCandidate(++questions >= VAIN_QUESTIONS);
-                links.greetAgain();
+                links.repeatHandshake();
             }
             askNs = nowNs + 2 * electionTimeoutNs;
         }
@@ -115,11 +115,11 @@ public final class HandshakeTimers implements Rows.Table {
 
     /** One that greeted this node and belongs to no group here, or belonged to one once, and has gone. */
     private void forgetStranger(int row, long nowNs) {
-        final long patienceNs = STRANGER_TIMEOUTS * electionTimeoutNs;
-        if (links.id(row) == core.leaderId() || nowNs - givenNs[row] < patienceNs) {
+        final long timeoutNs = STRANGER_TIMEOUTS * electionTimeoutNs;
+        if (links.id(row) == core.leaderId() || nowNs - givenNs[row] < timeoutNs) {
             return; // a follower answers its leader, also one that its log does not name yet
         }
-        if (links.isSilent(row, patienceNs, nowNs) && !configurations.name(links.id(row))
+        if (links.isSilent(row, timeoutNs, nowNs) && !configurations.name(links.id(row))
             && !core.belonging().asksToJoin() && configurations.newestIndex() > 0) {
             addresses.forget(links.id(row));
         }

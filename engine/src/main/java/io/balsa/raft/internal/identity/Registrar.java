@@ -31,7 +31,7 @@ public final class Registrar {
     private final Upgrades upgrades;
     private final long founding;
     private long movedNs;
-    private long lookedNs;
+    private long polledNs;
     /** Whether the last look left a naming for later. */
     private boolean isPutOff;
 
@@ -53,8 +53,8 @@ public final class Registrar {
     }
 
     /** Called at intervals; writes what is new, if this node leads and no change is under way. */
-    public void look(long nowNs) {
-        lookedNs = nowNs;
+    public void poll(long nowNs) {
+        polledNs = nowNs;
         if (core.role() == Role.LEADER && core.administration().mayChange()) {
             final Members newest = newest();
             if (newest.level() >= Levels.MEMBERS) {
@@ -103,7 +103,7 @@ public final class Registrar {
         if (row >= 0 && fence.isElsewhere(row)) {
             return member;
         }
-        if (row >= 0 && fence.awaitsHolder(row, lookedNs)) {
+        if (row >= 0 && fence.awaitsHolder(row, polledNs)) {
             isPutOff = true;
             return member;
         }
@@ -116,10 +116,10 @@ public final class Registrar {
 
     /** What its last greeting said, unless a configuration has moved the member since. */
     private String addressOf(Member member, int row) {
-        final String greeted = credentials.address(row);
+        final String announced = credentials.address(row);
         final boolean wasMoved =
             !member.address().isEmpty() && member.address().equals(addresses.addressOf(member.id()));
-        return wasMoved ? member.address() : greeted;
+        return wasMoved ? member.address() : announced;
     }
 
     /**

@@ -85,7 +85,7 @@ public final class StorageFence implements Rows.Table {
 
     /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
     public StorageFence(RaftCore core, Configurations configurations, Links links, Credentials credentials,
-                 long electionTimeoutNs, boolean isFounder) {
+                        long electionTimeoutNs, boolean isFounder) {
         this.electionTimeoutNs = electionTimeoutNs;
         this.isFounder = isFounder;
         this.core = core;

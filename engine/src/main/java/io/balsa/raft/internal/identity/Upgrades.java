@@ -27,7 +27,7 @@ public final class Upgrades {
     /** Without no-ops a program expects only its own entries in the log. */
     private final boolean writesOwnEntries;
     /** A member that was silent for so long may have been replaced by an older program. */
-    private final long patienceNs;
+    private final long silenceNs;
 
     /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
     public Upgrades(RaftConfig config, RaftCore core, RaftLog log, Links links, Credentials credentials,
@@ -38,7 +38,7 @@ public final class Upgrades {
         this.credentials = credentials;
         this.isFounder = isFounder;
         writesOwnEntries = config.noOpPerTerm();
-        patienceNs = config.electionTimeout().toNanos();
+        silenceNs = config.electionTimeout().toNanos();
     }
 
     /** Returns the level that an upgrade reaches: the newest that this node knows. */
@@ -112,6 +112,6 @@ public final class Upgrades {
         if (row < 0) {
             return credentials.ownLevel();
         }
-        return links.isKnown(row) && !links.isSilent(row, patienceNs, nowNs) ? credentials.speaks(row) : SILENT;
+        return links.isKnown(row) && !links.isSilent(row, silenceNs, nowNs) ? credentials.speaks(row) : SILENT;
     }
 }

@@ -65,19 +65,19 @@ public final class Attendance implements Rows.Table {
     }
 
     /** Called at intervals, after the frames that have arrived were read. */
-    public void look(boolean leads, Members members, long nowNs) {
+    public void poll(boolean leads, Members members, long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
             if (!leads || links.isFree(row)) {
                 clear(row);
             } else if (expectedNs[row] == NEVER) {
                 expectedNs[row] = nowNs;
             } else {
-                lookAtFollower(row, members, nowNs);
+                pollFollower(row, members, nowNs);
             }
         }
     }
 
-    private void lookAtFollower(int row, Members members, long nowNs) {
+    private void pollFollower(int row, Members members, long nowNs) {
         final long heardNs = Math.max(expectedNs[row], links.heardNs(row));
         if (lostNs[row] == NEVER && nowNs - heardNs >= 2 * electionTimeoutNs && members.isMember(links.id(row))) {
             lostNs[row] = heardNs;
@@ -104,7 +104,7 @@ public final class Attendance implements Rows.Table {
     }
 
     /** Removes the oldest notice; null if there is none. Any thread. */
-    public Notice poll() {
+    public Notice nextNotice() {
         return notices.poll();
     }
 }

@@ -34,17 +34,17 @@ public final class Links implements Rows.Table {
     private final long[] promisedIndex = new long[Rows.MAX];
     private final boolean[] olderCopy = new boolean[Rows.MAX];
     private final boolean[] answered = new boolean[Rows.MAX];
-    private final long[] greetedNs = new long[Rows.MAX];
+    private final long[] handshakeSentNs = new long[Rows.MAX];
     private final long[] heardNs = new long[Rows.MAX];
     private final long[] roundTripNs = new long[Rows.MAX];
     private final long ownBoot;
-    private final long greetingNs;
+    private final long handshakeIntervalNs;
     private final long startNs;
 
-    public Links(Rows rows, long ownBoot, long greetingNs, long nowNs) {
+    public Links(Rows rows, long ownBoot, long handshakeIntervalNs, long nowNs) {
         this.rows = rows;
         this.ownBoot = ownBoot;
-        this.greetingNs = greetingNs;
+        this.handshakeIntervalNs = handshakeIntervalNs;
         startNs = nowNs;
         rows.register(this);
     }
@@ -58,7 +58,7 @@ public final class Links implements Rows.Table {
         promisedIndex[row] = 0;
         olderCopy[row] = false;
         answered[row] = false;
-        greetedNs[row] = startNs - greetingNs;
+        handshakeSentNs[row] = startNs - handshakeIntervalNs;
         heardNs[row] = startNs;
         roundTripNs[row] = 0;
     }
@@ -120,9 +120,9 @@ public final class Links implements Rows.Table {
         return heardNs[row];
     }
 
-    /** Whether this peer has not spoken to our present run for {@code patienceNs}, though it may greet any run. */
-    public boolean isSilent(int row, long patienceNs, long nowNs) {
-        return nowNs - heardNs[row] >= patienceNs;
+    /** Whether this peer has not spoken to our present run for {@code timeoutNs}, though it may greet any run. */
+    public boolean isSilent(int row, long timeoutNs, long nowNs) {
+        return nowNs - heardNs[row] >= timeoutNs;
     }
 
     /** The present run of this peer says it is in {@code term}, and holds our log or its own durably up to there. */
@@ -196,39 +196,39 @@ public final class Links implements Rows.Table {
      * Whether to greet this peer now: at intervals, until it greets our present run by name. Only then it has compared
      * this run with what it remembers of us.
      */
-    public boolean greetingIsDue(int row, long nowNs) {
-        return !answered[row] && mayGreet(row, nowNs);
+    public boolean handshakeIsDue(int row, long nowNs) {
+        return !answered[row] && mayHandshake(row, nowNs);
     }
 
     /** This peer is to be greeted until it answers. */
-    public void greetAgain(int row) {
+    public void repeatHandshake(int row) {
         answered[row] = false;
     }
 
     /** What this node says of itself has changed: all peers are to hear it. */
-    public void greetAgain() {
+    public void repeatHandshake() {
         Arrays.fill(answered, false);
     }
 
-    /** When {@link #greetingIsDue} for some peer. */
-    public long greetingDueNs() {
+    /** When {@link #handshakeIsDue} for some peer. */
+    public long handshakeDueNs() {
         long dueNs = Long.MAX_VALUE;
         for (int row = 0; row < rows.count(); row++) {
-            dueNs = isFree(row) || answered[row] ? dueNs : Math.min(dueNs, nextGreetingNs(row));
+            dueNs = isFree(row) || answered[row] ? dueNs : Math.min(dueNs, nextHandshakeNs(row));
         }
         return dueNs;
     }
 
     /** HandshakeReceiver to one peer are spaced out; true means that one goes out now. */
-    public boolean mayGreet(int row, long nowNs) {
-        if (nowNs < nextGreetingNs(row)) {
+    public boolean mayHandshake(int row, long nowNs) {
+        if (nowNs < nextHandshakeNs(row)) {
             return false;
         }
-        greetedNs[row] = nowNs;
+        handshakeSentNs[row] = nowNs;
         return true;
     }
 
-    private long nextGreetingNs(int row) {
-        return greetedNs[row] + greetingNs + roundTripNs[row];
+    private long nextHandshakeNs(int row) {
+        return handshakeSentNs[row] + handshakeIntervalNs + roundTripNs[row];
     }
 }

@@ -160,13 +160,13 @@ public final class Outbox implements Rows.Table {
 
     public void hello(int row, boolean answer) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row);
-        greet(row, answer);
+        sendHandshake(row, answer);
     }
 
     /** As {@link #hello}, but to whatever run is there: for a peer that may not be in the one we know. */
     public void helloToAnyRun(int row) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(Links.UNKNOWN);
-        greet(row, false);
+        sendHandshake(row, false);
     }
 
     /** Tells an incarnation with another storage id than the row's that it is out, and adds these flags. */
@@ -180,7 +180,7 @@ public final class Outbox implements Rows.Table {
         send(row, Transport.CONTROL, hello.limit());
     }
 
-    private void greet(int row, boolean answer) {
+    private void sendHandshake(int row, boolean answer) {
         hello.envelope().reserved(helloFlags | introduction.flags());
         hello.knownBoot(links.boot(row)).knownStore(links.storeId(row)).storeId(storeId).answer(bool(answer))
             .olderCopy(bool(links.isOlderCopy(row))).votes(bool(voter));
@@ -189,7 +189,7 @@ public final class Outbox implements Rows.Table {
     }
 
     /** Adds flags to all later handshakes. */
-    public void greetWith(long flags) {
+    public void addHandshakeFlags(long flags) {
         helloFlags |= flags;
     }
 

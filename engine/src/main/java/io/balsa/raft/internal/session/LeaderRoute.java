@@ -46,7 +46,7 @@ public final class LeaderRoute {
     }
 
     /** Notes whether this member has once reached its leader's commit index. Called in every cycle. */
-    void look() {
+    void poll() {
         if (!hasCaughtUp && isCaughtUp.getAsBoolean()) {
             hasCaughtUp = true;
         }

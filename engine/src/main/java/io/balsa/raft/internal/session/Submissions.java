@@ -147,7 +147,7 @@ public final class Submissions {
     /** Takes new submissions and sends what is due. Returns how much was done. */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
-        route.look();
+        route.poll();
         backlog.follow(route.leaderIndex());
         if (abandoned > 0 && backlog.appliedIndex() >= abandonedIndex) {
             abandoned = 0;

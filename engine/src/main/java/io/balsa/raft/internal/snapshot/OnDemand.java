@@ -60,7 +60,7 @@ final class OnDemand {
     }
 
     /** Ends a hold that is over, and returns whether a file is to be written now. */
-    boolean look() {
+    boolean poll() {
         final boolean isWanted = isMissing && nowNs >= retryNs;
         isMissing = false;
         if (nowNs >= heldUntilNs) {

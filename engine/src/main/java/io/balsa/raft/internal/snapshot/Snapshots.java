@@ -123,7 +123,7 @@ public final class Snapshots {
      * @param areSent whether a transfer uses a file
      */
     public void meetDemand(boolean areSent) {
-        freezeIsWanted |= onDemand.look();
+        freezeIsWanted |= onDemand.poll();
         if (newest.isEmpty() || writing || areSent || onDemand.keepsFiles()) {
             return;
         }
@@ -166,7 +166,7 @@ public final class Snapshots {
 
     /** Whether the state is to be frozen now, between two commands: a command itself may have asked for it. */
     public boolean isDue() {
-        lookAtRequests();
+        pollRequests();
         if (waiting != null) {
             return false;
         }
@@ -179,19 +179,19 @@ public final class Snapshots {
     }
 
     /** Begins a cycle: takes the requests, and has a frozen state written when its turn has come. */
-    public void look(long nowNs) {
+    public void poll(long nowNs) {
         turn.at(nowNs);
         if (onDemand != null) {
             onDemand.at(nowNs);
         }
-        lookAtRequests();
+        pollRequests();
         if (waiting != null && (turn.hasCome(bytesSinceNewest - bytesWhenFrozen) || !waiting.view.canWait())) {
             writeNow();
         }
     }
 
     /** Also while none can be taken, so that whoever asked does not keep the loop awake. */
-    private void lookAtRequests() {
+    private void pollRequests() {
         if (requests.areUnseen()) {
             freezeIsWanted |= requests.anybody();
         }

@@ -35,7 +35,7 @@ public final class QuorumTrouble implements Rows.Table {
     private final boolean[] votes = new boolean[Rows.MAX];
     private final boolean[] willRecover = new boolean[Rows.MAX];
     private final boolean[] differs = new boolean[Rows.MAX];
-    private final long patienceNs;
+    private final long settleNs;
     /** The last one of the group that speaks to this node and is none of its members; {@link #NO_STRANGER} before. */
     private int stranger = NO_STRANGER;
     private long strangerNs;
@@ -50,16 +50,16 @@ public final class QuorumTrouble implements Rows.Table {
      * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
      * @param isMajority as {@link io.balsa.raft.core.RaftCore#isMajority}
      * @param recovers   whether this node was told to go on without what may be lost
-     * @param patienceNs what others said some time ago may not be so any more: they get so long to say it again
+     * @param settleNs what others said some time ago may not be so any more: they get so long to say it again
      */
     public QuorumTrouble(Rows rows, LongSupplier voterRows, LongPredicate isMajority, Durability durability,
-                         boolean recovers, long patienceNs) {
+                         boolean recovers, long settleNs) {
         this.rows = rows;
         this.voterRows = voterRows;
         this.isMajority = isMajority;
         this.durability = durability;
         this.recovers = recovers;
-        this.patienceNs = patienceNs;
+        this.settleNs = settleNs;
         rows.register(this);
     }
 
@@ -97,7 +97,7 @@ public final class QuorumTrouble implements Rows.Table {
         isRivalFounder = true;
     }
 
-    /** Takes the place of {@link #look} while this node is out of its group. */
+    /** Takes the place of {@link #poll} while this node is out of its group. */
     public void onOut(boolean isSecondFounding) {
         suspected = false;
         words = isSecondFounding ? SECOND_FOUNDING : REMOVED;
@@ -105,8 +105,8 @@ public final class QuorumTrouble implements Rows.Table {
     }
 
     /** Checks for trouble; {@code waits} says that this node neither votes nor knows a leader. */
-    public void look(boolean waits, long nowNs) {
-        if (stranger != NO_STRANGER && nowNs - strangerNs > 2 * patienceNs) {
+    public void poll(boolean waits, long nowNs) {
+        if (stranger != NO_STRANGER && nowNs - strangerNs > 2 * settleNs) {
             stranger = NO_STRANGER; // it was stopped, or started anew as it should be
         }
         final boolean mayLackAQuorum = waits && durability != Durability.FORCED;
@@ -121,7 +121,7 @@ public final class QuorumTrouble implements Rows.Table {
             suspectedSinceNs = nowNs;
         }
         suspected = found.isPresent();
-        words = found.filter(any -> nowNs - suspectedSinceNs >= patienceNs);
+        words = found.filter(any -> nowNs - suspectedSinceNs >= settleNs);
         worthTelling = words.orElse(null);
     }
 

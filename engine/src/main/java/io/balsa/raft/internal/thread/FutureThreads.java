@@ -165,7 +165,7 @@ public final class FutureThreads implements Executor {
                 final long count = taken.get();
                 if (count != seen) {
                     seen = count;
-                    untilNs = nowNs + patienceNs();
+                    untilNs = nowNs + stallTimeoutNs();
                 } else if (nowNs - untilNs >= 0) {
                     return;
                 }
@@ -177,7 +177,7 @@ public final class FutureThreads implements Executor {
     }
 
     /** Grows with the threads that compute, this one included, since one more would only slow them down. */
-    private long patienceNs() {
+    private long stallTimeoutNs() {
         int runnable = 0;
         for (final Thread thread : threads) {
             if (thread.getState() == Thread.State.RUNNABLE && ++runnable == MOST_STALLS) {

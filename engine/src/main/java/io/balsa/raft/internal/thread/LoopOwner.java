@@ -33,7 +33,7 @@ public final class LoopOwner {
     private volatile boolean watched;
     private volatile boolean inBatch;
     /** Only the thread that watches writes it. */
-    private volatile int looks;
+    private volatile int polls;
 
     // ---- the thread that calls the state machine -------------------------------------------------------------------
 
@@ -70,8 +70,8 @@ public final class LoopOwner {
     }
 
     /** Counts the calls of {@link #call}, by which the owner learns without a clock that time has passed. */
-    public int looks() {
-        return looks;
+    public int polls() {
+        return polls;
     }
 
     /** Whether a call of a former owner has not been picked up yet. */
@@ -104,7 +104,7 @@ public final class LoopOwner {
     /** The number of the call that the owner is in now, or {@link #FREE} for none that could be taken from. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one thread watches at a time
     public long call() {
-        looks++;
+        polls++;
         return Math.max(state.get(), FREE);
     }
 

@@ -19,7 +19,7 @@ class BacklogTest {
     private void lags(int entries, long eachNs) {
         for (int i = 0; i < entries; i++) {
             nowNs += eachNs;
-            backlog.look(nowNs, FAR, ++applied);
+            backlog.poll(nowNs, FAR, ++applied);
         }
     }
 
@@ -30,7 +30,7 @@ class BacklogTest {
 
     private void catchesUp(int entries) {
         applied += entries;
-        backlog.look(++nowNs, applied, applied);
+        backlog.poll(++nowNs, applied, applied);
     }
 
     @Test

@@ -35,21 +35,21 @@ class LinksTest {
     @DisplayName("before anything is heard nobody is known, and everybody is greeted, at intervals")
     void beforeAnythingIsHeardNobodyIsKnown() {
         assertFalse(links.isKnown(0));
-        assertTrue(links.greetingIsDue(0, 0));
-        assertFalse(links.greetingIsDue(0, 999));
-        assertTrue(links.greetingIsDue(0, 1_000));
-        assertTrue(links.greetingIsDue(1, 1_000), "each peer for itself");
+        assertTrue(links.handshakeIsDue(0, 0));
+        assertFalse(links.handshakeIsDue(0, 999));
+        assertTrue(links.handshakeIsDue(0, 1_000));
+        assertTrue(links.handshakeIsDue(1, 1_000), "each peer for itself");
     }
 
     @Test
     @DisplayName("a greeting is believed, and ends ours if it is meant for our present run")
-    void aGreetingIsBelieved() {
+    void aHandshakeIsBelieved() {
         assertTrue(hello(run(7), Links.UNKNOWN, STORE));
         assertTrue(links.isKnown(0));
         assertEquals(run(7), links.boot(0));
-        assertTrue(links.greetingIsDue(0, 5_000), "it has not compared this run with what it remembers of us");
+        assertTrue(links.handshakeIsDue(0, 5_000), "it has not compared this run with what it remembers of us");
         assertTrue(hello(run(7), OURS, STORE));
-        assertFalse(links.greetingIsDue(0, 10_000));
+        assertFalse(links.handshakeIsDue(0, 10_000));
         assertTrue(links.fits(0, run(7), OURS));
     }
 
@@ -74,15 +74,15 @@ class LinksTest {
 
     @Test
     @DisplayName("before its greeting a run is learnt from a frame that names ours")
-    void beforeItsGreetingARunIsLearntFromAFrame() {
+    void beforeItsHandshakeARunIsLearntFromAFrame() {
         assertTrue(links.fits(0, run(7), OURS));
         assertTrue(links.isKnown(0));
-        assertTrue(links.greetingIsDue(0, 0), "it has still to greet us: only that names its store");
+        assertTrue(links.handshakeIsDue(0, 0), "it has still to greet us: only that names its store");
     }
 
     @Test
     @DisplayName("a restarted peer is believed when it greets, not before")
-    void aRestartedPeerIsBelievedWhenItGreets() {
+    void aRestartedPeerIsBelievedAfterItsHandshake() {
         hello(run(7), OURS, STORE);
         assertFalse(links.fits(0, run(8), OURS));
         assertTrue(hello(run(8), Links.UNKNOWN, STORE));
@@ -111,7 +111,7 @@ class LinksTest {
 
     @Test
     @DisplayName("a late greeting from before a peer was wiped is undone by its next one")
-    void aLateGreetingFromBeforeAPeerWasWipedIsUndone() {
+    void aLateHandshakeFromBeforeAPeerWasWipedIsUndone() {
         hello(run(1), Links.UNKNOWN, OTHER_STORE);
         hello(run(8), Links.UNKNOWN, STORE);
         assertFalse(links.fits(0, run(1), OURS));
@@ -199,10 +199,10 @@ class LinksTest {
 
     @Test
     @DisplayName("an older copy is greeted until it knows")
-    void anOlderCopyIsGreetedUntilItKnows() {
+    void anOlderCopyGetsHandshakesUntilItKnows() {
         hello(run(7), Links.UNKNOWN, STORE, 1, 0);
         links.promises(0, 5, 200);
         hello(run(8), OURS, STORE, 4, 0);
-        assertTrue(links.greetingIsDue(0, 10_000));
+        assertTrue(links.handshakeIsDue(0, 10_000));
     }
 }
