@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.benchmarks.Group;
+import io.balsa.harness.report.Chart;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import org.HdrHistogram.ConcurrentHistogram;

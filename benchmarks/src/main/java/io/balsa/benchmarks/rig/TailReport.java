@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 import io.balsa.benchmarks.rig.Incident.Cause;
 import io.balsa.benchmarks.rig.Results.Topic;
+import io.balsa.harness.report.Chart;
 
 /** Reports the open loops of one topic at one rate: percentiles, what happened meanwhile, and the longest stalls. */
 record TailReport(Plan plan, Results results, Topic topic, int rate) {

@@ -17,6 +17,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import io.balsa.benchmarks.rig.Results.Topic;
+import io.balsa.harness.report.Chart;
 
 /** The results as files: every cell as JSON, and charts of the medians as SVG. */
 final class Written {

@@ -3,7 +3,7 @@ package io.balsa.benchmarks.drill;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.balsa.benchmarks.rig.Chart;
+import io.balsa.harness.report.Chart;
 
 /** Writes the report of a run as one HTML page that loads nothing. */
 final class Page {

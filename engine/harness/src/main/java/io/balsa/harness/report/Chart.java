@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.rig;
+package io.balsa.harness.report;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,7 +64,8 @@ public final class Chart {
 
     private enum Axes { LOGARITHMIC, PERCENTILES, LOGARITHMIC_OVER_TIME, LINEAR_OVER_TIME }
 
-    Chart(String yTitle, String xTitle) {
+    /** Makes a chart whose axes are both logarithmic. */
+    public Chart(String yTitle, String xTitle) {
         this(yTitle, xTitle, Axes.LOGARITHMIC);
     }
 
@@ -80,12 +81,12 @@ public final class Chart {
     }
 
     /** Returns a chart on which each further nine of a percentile takes the same width. */
-    static Chart ofPercentiles(String yTitle) {
+    public static Chart ofPercentiles(String yTitle) {
         return new Chart(yTitle, "percentile", Axes.PERCENTILES);
     }
 
     /** Adds to a line of a chart {@link #ofPercentiles}. */
-    void percentile(String name, double percentile, double y) {
+    public void percentile(String name, double percentile, double y) {
         point(name, (double) Math.round(100 / (100 - percentile)), y);
     }
 
@@ -100,7 +101,7 @@ public final class Chart {
     }
 
     /** A level line over the whole width. */
-    void line(String name, double y) {
+    public void line(String name, double y) {
         levels.put(name, y);
     }
 
