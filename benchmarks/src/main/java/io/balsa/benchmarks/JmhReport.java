@@ -12,13 +12,13 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
-import org.openjdk.jmh.util.ListStatistics;
-import org.openjdk.jmh.util.Statistics;
 
 /** Prints the results of a run: each figure is a median over iterations, with the least and the greatest of them. */
 final class JmhReport {
@@ -38,16 +38,16 @@ final class JmhReport {
 
     void print(PrintStream out) {
         out.println();
-        out.println("| benchmark | call | parameters | p50 us (min-max) | p99 us (min-max) | per second (min-max) "
-            + "| beside the disk's floor | bytes allocated each |");
-        out.println("|---|---|---|---|---|---|---|---|");
-        for (RunResult result : results) {
-            final boolean sampled = isSampled(result);
-            out.println("| " + String.join(" | ", name(result), call(result), parameters(result.getParams()),
-                sampled ? spread(micros(result, 50), "%,.1f") : "", sampled ? spread(micros(result, 99), "%,.1f") : "",
-                sampled ? "" : spread(perSecond(result), "%,.0f"), besideFloor(result),
-                String.format(Locale.ROOT, "%,.0f", over(result, JmhReport::allocated).getPercentile(50))) + " |");
-        }
+        new Table<RunResult>()
+            .text("benchmark", JmhReport::name)
+            .text("call", JmhReport::call)
+            .text("parameters", result -> parameters(result.getParams()))
+            .text("p50 us (min-max)", result -> isSampled(result) ? micros(result, 50).format("%,.1f") : "")
+            .text("p99 us (min-max)", result -> isSampled(result) ? micros(result, 99).format("%,.1f") : "")
+            .text("per second (min-max)", result -> isSampled(result) ? "" : perSecond(result).format("%,.0f"))
+            .text("beside the disk's floor", this::besideFloor)
+            .number("bytes allocated each", "%,.0f", result -> over(result, JmhReport::allocated).median())
+            .print(out, results);
         out.println();
         out.println("The disk's floor is the p50 of " + FLOOR + ". Allocation covers all threads of the JVM.");
     }
@@ -75,10 +75,10 @@ final class JmhReport {
         if (!name(result).startsWith("Commit") || (name(result).contains("Throughput") && isSampled(result))) {
             return "";
         }
-        return floor(result).map(floor -> micros(floor, 50).getPercentile(50)).map(floorMicros -> isSampled(result)
-            ? String.format(Locale.ROOT, "%.2f x its time", micros(result, 50).getPercentile(50) / floorMicros)
+        return floor(result).map(floor -> micros(floor, 50).median()).map(floorMicros -> isSampled(result)
+            ? String.format(Locale.ROOT, "%.2f x its time", micros(result, 50).median() / floorMicros)
             : String.format(Locale.ROOT, "%,.1f x its rate",
-                perSecond(result).getPercentile(50) * floorMicros / MICROS_A_SECOND))
+                perSecond(result).median() * floorMicros / MICROS_A_SECOND))
             .orElse("");
     }
 
@@ -94,12 +94,12 @@ final class JmhReport {
         return result.getParams().getMode() == Mode.SampleTime;
     }
 
-    private static Statistics micros(RunResult result, double percent) {
+    private static Spread micros(RunResult result, double percent) {
         return over(result,
             iteration -> iteration.getPrimaryResult().getStatistics().getPercentile(percent) * unitMicros(result));
     }
 
-    private static Statistics perSecond(RunResult result) {
+    private static Spread perSecond(RunResult result) {
         final boolean rate = result.getParams().getMode() == Mode.Throughput;
         return over(result, iteration -> {
             final double score = iteration.getPrimaryResult().getScore();
@@ -117,13 +117,8 @@ final class JmhReport {
         return bytes == null ? 0 : bytes.getScore();
     }
 
-    private static Statistics over(RunResult result, ToDoubleFunction<IterationResult> figure) {
-        return new ListStatistics(result.getBenchmarkResults().stream()
+    private static Spread over(RunResult result, ToDoubleFunction<IterationResult> figure) {
+        return Spread.of(result.getBenchmarkResults().stream()
             .flatMap(fork -> fork.getIterationResults().stream()).mapToDouble(figure).toArray());
-    }
-
-    private static String spread(Statistics values, String format) {
-        return String.format(Locale.ROOT, "**" + format + "** (" + format + "-" + format + ")",
-            values.getPercentile(50), values.getMin(), values.getMax());
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.harness.report.SystemColour;
 import io.balsa.mmap.MmapConfig;
 
 /** What can be measured, and with which settings. */
@@ -62,6 +63,10 @@ enum Contender {
 
     String settings() {
         return settings;
+    }
+
+    SystemColour colour() {
+        return SystemColour.valueOf(name());
     }
 
     boolean isFloor() {

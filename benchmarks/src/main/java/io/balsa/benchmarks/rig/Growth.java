@@ -5,16 +5,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.benchmarks.Group;
 import io.balsa.harness.report.Chart;
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -50,29 +51,13 @@ final class Growth {
         }
     }
 
-    /** Medians of one step, with the least and the greatest. */
-    private static final class Step {
-        private final List<Double> p50 = new ArrayList<>();
-        private final List<Double> p99 = new ArrayList<>();
-        private final List<Double> perSecond = new ArrayList<>();
-
-        private void add(Histogram took, double seconds) {
-            p50.add(took.getValueAtPercentile(50) / 1e3);
-            p99.add(took.getValueAtPercentile(99) / 1e3);
-            perSecond.add(took.getTotalCount() / seconds);
-        }
-
-        private static double median(List<Double> values) {
-            return values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow();
-        }
-
-        private static String spread(List<Double> values) {
-            return String.format(Locale.ROOT, "%,.0f (%,.0f-%,.0f)", median(values),
-                values.stream().min(Double::compare).orElseThrow(), values.stream().max(Double::compare).orElseThrow());
-        }
+    private record Step(Grows grows, int amount) {
     }
 
-    private final Map<Grows, Map<Integer, Step>> steps = new EnumMap<>(Grows.class);
+    private record Figures(double p50us, double p99us, double perSecond) {
+    }
+
+    private final Map<Step, List<Figures>> found = new LinkedHashMap<>();
     private final int repeats;
 
     private Growth(int repeats) {
@@ -123,8 +108,9 @@ final class Growth {
         final RaftNode<Void> leader = group.awaitLeader();
         load(leader, threads, bytes, SETTLE_NS);
         final Histogram took = load(leader, threads, bytes, MEASURE_NS);
-        steps.computeIfAbsent(grows, any -> new TreeMap<>()).computeIfAbsent(amount, any -> new Step())
-            .add(took, MEASURE_NS / 1e9);
+        found.computeIfAbsent(new Step(grows, amount), any -> new ArrayList<>()).add(new Figures(
+            took.getValueAtPercentile(50) / 1e3, took.getValueAtPercentile(99) / 1e3,
+            took.getTotalCount() / (MEASURE_NS / 1e9)));
         System.err.printf(Locale.ROOT, "%s %,d: p50 %,d us%n", grows.title, amount,
             took.getValueAtPercentile(50) / 1_000);
     }
@@ -164,20 +150,23 @@ final class Growth {
     }
 
     private void print() {
-        System.out.println("| what grows | to | p50 us | p99 us | commits a second |");
-        System.out.println("|---|---|---|---|---|");
-        steps.forEach((grows, amounts) -> amounts.forEach((amount, step) ->
-            System.out.printf(Locale.ROOT, "| %s | %,d | %s | %s | %s |%n", grows.title, amount,
-                Step.spread(step.p50), Step.spread(step.p99), Step.spread(step.perSecond))));
+        new Table<Step>()
+            .text("what grows", step -> step.grows().title)
+            .number("to", "%,.0f", Step::amount)
+            .text("p50 us", step -> Spread.of(found.get(step), Figures::p50us).format("%,.0f"))
+            .text("p99 us", step -> Spread.of(found.get(step), Figures::p99us).format("%,.0f"))
+            .text("commits a second", step -> Spread.of(found.get(step), Figures::perSecond).format("%,.0f"))
+            .print(System.out, found.keySet());
     }
 
     private String picture() {
         final List<Chart> charts = Arrays.stream(Grows.values()).map(grows -> {
             final Chart chart = new Chart("microseconds", grows.title);
-            steps.get(grows).forEach((amount, step) -> {
-                chart.point("p50", amount, Step.median(step.p50));
-                chart.point("p99", amount, Step.median(step.p99));
-            });
+            for (final int amount : grows.steps) {
+                final List<Figures> figures = found.get(new Step(grows, amount));
+                chart.point("p50", amount, Spread.of(figures, Figures::p50us).median());
+                chart.point("p99", amount, Spread.of(figures, Figures::p99us).median());
+            }
             return chart;
         }).toList();
         return Chart.beside("A commit, as one thing grows: else three members, 64 bytes, one thread", charts);

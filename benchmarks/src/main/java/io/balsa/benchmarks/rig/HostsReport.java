@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.balsa.benchmarks.hosts.Link;
+import io.balsa.harness.report.Table;
 
 /** Prints a table for each trial between hosts, with a row for each link and system. */
 final class HostsReport {
@@ -31,24 +32,15 @@ final class HostsReport {
         }
     }
 
-    private record Column(String title, Function<Row, String> text) {
-    }
-
     void print(PrintStream out) {
         out.println();
         plan.hosts().links().forEach(link -> out.println(link.describe()));
         for (Trial trial : Trial.values()) {
             if (plan.hosts().has(trial)) {
-                final List<Column> columns = columns(trial);
-                out.printf("%n%s%n%n| %s |%n%s|%n", trial.title(), joined(columns, Column::title),
-                    "|---".repeat(columns.size()));
-                rows(trial).forEach(row -> out.printf("| %s |%n", joined(columns, column -> column.text().apply(row))));
+                out.printf("%n%s%n%n", trial.title());
+                table(trial).print(out, rows(trial));
             }
         }
-    }
-
-    private static String joined(List<Column> columns, Function<Column, String> text) {
-        return columns.stream().map(text).collect(Collectors.joining(" | "));
     }
 
     private List<Row> rows(Trial trial) {
@@ -67,42 +59,50 @@ final class HostsReport {
         return rows;
     }
 
-    private List<Column> columns(Trial trial) {
-        final Column p50 = spread("p50 us", "p50us", "%,.0f");
-        final Column p99 = spread("p99 us", "p99us", "%,.0f");
-        final Column sent = spread("sent : payload", "sentToPayload", "%.2f");
-        final Column rate = spread("payload MB/s", RATE, "%.2f");
-        final Column toTcp = ratio(": TCP", RATE, Contender.TCP);
-        final Column toEtcd = ratio(": etcd", RATE, Contender.ETCD);
-        final Column bytes = medians("bytes", "%,.0f", "bytes");
-        final List<Column> columns = new ArrayList<>(List.of(new Column("link", row -> row.link().name()),
-            new Column("system", row -> row.system().label()
-                + (row.rmemMax().equals(HostsPlan.MACHINE) ? "" : ", rmem_max " + row.rmemMax()))));
-        columns.addAll(switch (trial) {
-            case SMALL -> List.of(p50, new Column("p50 : (round trip + loopback)", this::toFloor), p99);
-            case LARGE -> List.of(bytes, p50, sent);
-            case PIPELINED -> List.of(medians("outstanding", "%,.0f", "load"), rate, toTcp, toEtcd, sent);
-            case DOWN -> List.of(medians("writes", "%,.0f", "operations"), p50, p99,
-                ratio("p99 : etcd", "p99us", Contender.ETCD));
-            case SNAPSHOT -> List.of(bytes, rate, toTcp, toEtcd, sent, spread("back after s", "seconds", "%.1f"));
-        });
-        columns.addAll(List.of(new Column("elections", this::elections),
-            medians("cores: nodes, link, caller", "%.2f", "nodesCpu", "linkCpu", "callerCpu"),
-            medians("others' cpu, steal", "%.2f", "othersCpu", "steal"), new Column("failures", this::failures)));
-        return columns;
+    private Table<Row> table(Trial trial) {
+        final Table<Row> names = new Table<Row>()
+            .text("link", row -> row.link().name())
+            .text("system", row -> row.system().label()
+                + (row.rmemMax().equals(HostsPlan.MACHINE) ? "" : ", rmem_max " + row.rmemMax()));
+        final Table<Row> figures = switch (trial) {
+            case SMALL -> names.spread("p50 us", "%,.0f", repeats("p50us"))
+                .text("p50 : (round trip + loopback)", this::toFloor)
+                .spread("p99 us", "%,.0f", repeats("p99us"));
+            case LARGE -> names.text("bytes", medians("%,.0f", "bytes"))
+                .spread("p50 us", "%,.0f", repeats("p50us"))
+                .spread("sent : payload", "%.2f", repeats("sentToPayload"));
+            case PIPELINED -> withRates(names.text("outstanding", medians("%,.0f", "load")));
+            case DOWN -> names.text("writes", medians("%,.0f", "operations"))
+                .spread("p50 us", "%,.0f", repeats("p50us"))
+                .spread("p99 us", "%,.0f", repeats("p99us"))
+                .text("p99 : etcd", ratio("p99us", Contender.ETCD));
+            case SNAPSHOT -> withRates(names.text("bytes", medians("%,.0f", "bytes")))
+                .spread("back after s", "%.1f", repeats("seconds"));
+        };
+        return figures.text("elections", this::elections)
+            .text("cores: nodes, link, caller", medians("%.2f", "nodesCpu", "linkCpu", "callerCpu"))
+            .text("others' cpu, steal", medians("%.2f", "othersCpu", "steal"))
+            .text("failures", this::failures);
     }
 
-    private Column spread(String title, String name, String format) {
-        return new Column(title, row -> median(row, name).isEmpty() ? "" : Report.spread(values(row, name), format));
+    private Table<Row> withRates(Table<Row> table) {
+        return table.spread("payload MB/s", "%.2f", repeats(RATE))
+            .text(": TCP", ratio(RATE, Contender.TCP))
+            .text(": etcd", ratio(RATE, Contender.ETCD))
+            .spread("sent : payload", "%.2f", repeats("sentToPayload"));
     }
 
-    private Column medians(String title, String format, String... names) {
-        return new Column(title, row -> Arrays.stream(names).flatMapToDouble(name -> median(row, name).stream())
-            .mapToObj(value -> String.format(Locale.ROOT, format, value)).collect(Collectors.joining(", ")));
+    private Function<Row, double[]> repeats(String name) {
+        return row -> values(row, name);
     }
 
-    private Column ratio(String title, String name, Contender base) {
-        return new Column(title, row -> Report.ratio(values(row, name), median(beside(row, base), name)));
+    private Function<Row, String> medians(String format, String... names) {
+        return row -> Arrays.stream(names).flatMapToDouble(name -> median(row, name).stream())
+            .mapToObj(value -> String.format(Locale.ROOT, format, value)).collect(Collectors.joining(", "));
+    }
+
+    private Function<Row, String> ratio(String name, Contender base) {
+        return row -> Report.ratio(values(row, name), median(beside(row, base), name));
     }
 
     private String toFloor(Row row) {

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -14,6 +13,7 @@ import io.balsa.benchmarks.NodeLogs;
 import io.balsa.benchmarks.Scratch;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
+import io.balsa.harness.report.Table;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.LookOutcome;
@@ -32,6 +32,15 @@ final class LeaseReads {
     private static final int REPEATS = 3;
     private static final int LONGEST_SECONDS = 110;
     private static final int EX_UNAVAILABLE = 69;
+    private static final Table<Row> TABLE = new Table<Row>()
+        .text("reading", Row::reading)
+        .number("reads", "%,.0f", row -> row.took().getTotalCount())
+        .number("p50 us", "%,.1f", row -> row.took().getValueAtPercentile(50) / 1e3)
+        .number("p99 us", "%,.1f", row -> row.took().getValueAtPercentile(99) / 1e3)
+        .number("max us", "%,.0f", row -> row.took().getMaxValue() / 1e3);
+
+    private record Row(Reading reading, Histogram took) {
+    }
 
     private LeaseReads() {
     }
@@ -98,13 +107,10 @@ final class LeaseReads {
                 && it.leadership().leads(),
             "the lead of member 0", Duration.ofMillis(200));
         read(node, Reading.LEASE);
-        System.out.println(Link.parse(LINK).describe() + "\n\n| reading | reads | p50 us | p99 us | max us |");
-        System.out.println("|---|---|---|---|---|");
+        System.out.println(Link.parse(LINK).describe() + "\n\n" + TABLE.header());
         for (int repeat = 0; repeat < REPEATS; repeat++) {
             for (final Reading reading : List.of(Reading.LEADER, Reading.LEASE)) {
-                final Histogram took = read(node, reading);
-                System.out.printf(Locale.ROOT, "| %s | %,d | %,.1f | %,.1f | %,.0f |%n", reading, took.getTotalCount(),
-                    took.getValueAtPercentile(50) / 1e3, took.getValueAtPercentile(99) / 1e3, took.getMaxValue() / 1e3);
+                System.out.println(TABLE.line(new Row(reading, read(node, reading))));
             }
         }
     }

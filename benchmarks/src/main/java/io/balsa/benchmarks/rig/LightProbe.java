@@ -4,6 +4,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.DoubleStream;
 
+import io.balsa.harness.report.Spread;
+
 /** Makes one call at a time, to find out when a group is back at its usual latency. */
 final class LightProbe {
     private static final int USUAL_CALLS = 21;
@@ -26,7 +28,8 @@ final class LightProbe {
 
     /** Measures the median latency of an idle group, and returns it. Up to twice that, or 5 ms more, is usual. */
     double calibrate() {
-        final double medianNs = Results.median(DoubleStream.generate(this::latencyNs).limit(USUAL_CALLS).toArray());
+        final double medianNs =
+            Spread.of(DoubleStream.generate(this::latencyNs).limit(USUAL_CALLS).toArray()).median();
         if (Double.isInfinite(medianNs)) {
             throw new IllegalStateException("the idle group answers few calls in time; raise --timeout");
         }

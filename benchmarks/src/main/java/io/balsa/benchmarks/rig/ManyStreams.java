@@ -4,14 +4,32 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.harness.report.Table;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.spi.RaftException;
 
 /** Opens many remote streams at once, gives each its share of the commands, and counts timeouts and elections. */
 final class ManyStreams {
+    private static final Table<Row> TABLE = new Table<Row>()
+        .text("streams", Row::streams)
+        .text("clients", Row::clients)
+        .text("keys", row -> row.hasKeys() ? "yes" : "no")
+        .spread("applied a second", "%,.0f", row -> row.all(Figures::perSecond))
+        .spread("refused", "%,.0f", row -> row.all(Figures::refused))
+        .spread("unknown", "%,.0f", row -> row.all(Figures::unknown))
+        .spread("entries each", "%.2f", row -> row.all(Figures::entriesEach))
+        .spread("elections", "%.0f", row -> row.all(Figures::elections));
+
+    private record Row(int streams, int clients, boolean hasKeys, List<Figures> rounds) {
+        double[] all(ToDoubleFunction<Figures> figure) {
+            return rounds.stream().mapToDouble(figure).toArray();
+        }
+    }
+
     private record Figures(double perSecond, long refused, long unknown, double entriesEach, long elections) {
     }
 
@@ -21,13 +39,11 @@ final class ManyStreams {
     /** Prints each round on standard error, and the table on standard output. */
     public static void main(String[] args) {
         final OverloadPlan plan = OverloadPlan.orExit(OverloadPlan::ofStreams, args);
-        System.out.println("| streams | clients | keys | applied a second | refused | unknown | entries each "
-            + "| elections |");
-        System.out.println("|---".repeat(8) + "|");
+        System.out.println(TABLE.header());
         try {
             for (int streams : plan.streams) {
                 for (boolean hasKeys : plan.keys) {
-                    System.out.println(measure(plan, streams, hasKeys));
+                    System.out.println(TABLE.line(measure(plan, streams, hasKeys)));
                 }
             }
         } catch (RaftException e) {
@@ -36,7 +52,7 @@ final class ManyStreams {
         }
     }
 
-    private static String measure(OverloadPlan plan, int streams, boolean hasKeys) {
+    private static Row measure(OverloadPlan plan, int streams, boolean hasKeys) {
         try (SlowGroup group = new SlowGroup(hasKeys)) {
             Overload.warmUp(group.entrance(Way.STREAM, 1), plan);
             final List<BalsaClient> clients = group.openClients(Math.min(plan.clients, streams));
@@ -45,11 +61,7 @@ final class ManyStreams {
                 rounds.add(round(plan, group, clients, streams));
                 System.err.println("round " + rounds.size() + " of " + plan.rounds + ": " + rounds.getLast());
             }
-            return "| " + String.join(" | ", "" + streams, "" + clients.size(), hasKeys ? "yes" : "no",
-                Overload.spread(rounds, Figures::perSecond, "%,.0f"),
-                Overload.spread(rounds, Figures::refused, "%,.0f"), Overload.spread(rounds, Figures::unknown, "%,.0f"),
-                Overload.spread(rounds, Figures::entriesEach, "%.2f"),
-                Overload.spread(rounds, Figures::elections, "%.0f")) + " |";
+            return new Row(streams, clients.size(), hasKeys, rounds);
         }
     }
 

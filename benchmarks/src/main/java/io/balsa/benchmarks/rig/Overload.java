@@ -12,10 +12,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
 
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 import io.balsa.raft.spi.RaftException;
 
 /** Measures what a group completes when it is offered several times what it can serve, and how soon it recovers. */
 final class Overload implements AutoCloseable {
+    static final Table<Row> TABLE = new Table<Row>()
+        .text("way", Row::way)
+        .text("keys", row -> row.hasKeys() ? "yes" : "no")
+        .text("closed loop, a second", row -> Spread.of(row.closedLoops(), Double::doubleValue).format("%,.0f"))
+        .text("load", row -> String.valueOf(row.times()).replaceAll("\\.0$", "") + " x")
+        .spread("offered", "%.1f", row -> row.all(Figures::offered))
+        .spread("completed in time", "%.2f", row -> row.all(Figures::completed))
+        .spread("run by the machine", "%.2f", row -> row.all(Figures::run))
+        .spread("refused %", "%.0f", row -> row.all(one -> 100 * one.refused()))
+        .spread("unknown %", "%.0f", row -> row.all(one -> 100 * one.unknown()))
+        .spread("entries or runs each", "%.2f", row -> row.all(Figures::workEach))
+        .spread("elections", "%.0f", row -> row.all(Figures::elections))
+        .spread("recovery s", "%.2f", row -> row.all(Figures::recoverySeconds));
+
     private static final Duration SETTLING = Duration.ofMillis(250);
     private static final Duration BEST_WINDOW = Duration.ofSeconds(1);
     private static final long PROBE_PAUSE_NS = 5_000_000;
@@ -45,6 +61,13 @@ final class Overload implements AutoCloseable {
         }
     }
 
+    /** Holds the rounds of one load, which is {@code times} the best of the closed loops. */
+    record Row(Way way, boolean hasKeys, List<Double> closedLoops, double times, List<Figures> rounds) {
+        double[] all(ToDoubleFunction<Figures> figure) {
+            return rounds.stream().mapToDouble(figure).toArray();
+        }
+    }
+
     private Overload(OverloadPlan plan, Way way, boolean hasKeys) {
         this.plan = plan;
         this.way = way;
@@ -69,13 +92,11 @@ final class Overload implements AutoCloseable {
     /** Prints each load on standard error, and the table on standard output. */
     public static void main(String[] args) {
         final OverloadPlan plan = OverloadPlan.orExit(OverloadPlan::ofOverload, args);
-        System.out.println("| way | keys | closed loop, a second | load | offered | completed in time "
-            + "| run by the machine | refused % | unknown % | entries or runs each | elections | recovery s |");
-        System.out.println("|---".repeat(12) + "|");
+        System.out.println(TABLE.header());
         try {
             for (Way way : plan.ways) {
                 for (boolean hasKeys : plan.keys) {
-                    measure(plan, way, hasKeys).forEach(System.out::println);
+                    measure(plan, way, hasKeys).forEach(row -> System.out.println(TABLE.line(row)));
                 }
             }
         } catch (RaftException | IllegalStateException e) {
@@ -91,7 +112,7 @@ final class Overload implements AutoCloseable {
     }
 
     /** Returns a row for each load. A group that fails to recover is replaced, with its backlog. */
-    private static List<String> measure(OverloadPlan plan, Way way, boolean hasKeys) {
+    private static List<Row> measure(OverloadPlan plan, Way way, boolean hasKeys) {
         final List<Double> closedLoops = new ArrayList<>();
         final Map<Double, List<Figures>> found = new LinkedHashMap<>();
         final int loads = plan.rounds * plan.times.size();
@@ -105,12 +126,12 @@ final class Overload implements AutoCloseable {
                     final double times = SlowGroup.pick(plan.times, load++);
                     figures = overload.offer(times, Collections.max(closedLoops));
                     found.computeIfAbsent(times, any -> new ArrayList<>()).add(figures);
-                    System.err.println("load " + load + " of " + loads + ": "
-                        + row(way, hasKeys, closedLoops, times, List.of(figures)).replaceAll("\\*\\*| \\(.*?\\)", ""));
+                    final String line = TABLE.line(new Row(way, hasKeys, closedLoops, times, List.of(figures)));
+                    System.err.println("load " + load + " of " + loads + ": " + line.replaceAll("\\*\\*| \\(.*?\\)", ""));
                 } while (load < loads && Double.isFinite(figures.recoverySeconds()));
             }
         }
-        return plan.times.stream().map(times -> row(way, hasKeys, closedLoops, times, found.get(times))).toList();
+        return plan.times.stream().map(times -> new Row(way, hasKeys, closedLoops, times, found.get(times))).toList();
     }
 
     /** Returns the calls a second. */
@@ -140,20 +161,6 @@ final class Overload implements AutoCloseable {
 
     static double each(long work, long calls) {
         return calls == 0 ? Double.POSITIVE_INFINITY : (double) work / calls;
-    }
-
-    static String row(Way way, boolean hasKeys, List<Double> closedLoops, double times, List<Figures> rounds) {
-        return "| " + String.join(" | ", way.toString(), hasKeys ? "yes" : "no",
-            spread(closedLoops, Double::doubleValue, "%,.0f"), String.valueOf(times).replaceAll("\\.0$", "") + " x",
-            spread(rounds, Figures::offered, "%.1f"),
-            spread(rounds, Figures::completed, "%.2f"), spread(rounds, Figures::run, "%.2f"),
-            spread(rounds, one -> 100 * one.refused(), "%.0f"), spread(rounds, one -> 100 * one.unknown(), "%.0f"),
-            spread(rounds, Figures::workEach, "%.2f"), spread(rounds, Figures::elections, "%.0f"),
-            spread(rounds, Figures::recoverySeconds, "%.2f")) + " |";
-    }
-
-    static <T> String spread(List<T> rounds, ToDoubleFunction<T> figure, String format) {
-        return Report.spread(rounds.stream().mapToDouble(figure).toArray(), format).replace("Infinity", "inf");
     }
 
     @Override

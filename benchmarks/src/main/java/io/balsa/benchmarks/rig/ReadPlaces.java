@@ -5,15 +5,15 @@ import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.benchmarks.Group;
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
@@ -61,6 +61,9 @@ final class ReadPlaces {
         }
     }
 
+    private record Row(int callers, Place place) {
+    }
+
     private record Figures(double p50, double perSecond, double leaderUs) {
     }
 
@@ -73,7 +76,7 @@ final class ReadPlaces {
             System.err.println("reads: needs how often to measure");
             System.exit(2);
         }
-        final Map<Integer, Map<Place, List<Figures>>> found = new TreeMap<>();
+        final Map<Row, List<Figures>> found = new LinkedHashMap<>();
         try (Group group = new Group(3)) {
             for (final Place place : Place.values()) {
                 load(group, place, CALLERS[1], WARM_NS);
@@ -83,21 +86,19 @@ final class ReadPlaces {
                 for (final int callers : CALLERS) {
                     System.err.println("repeat " + repeat + " of " + repeats + ": " + callers + " callers");
                     for (final Place place : Place.values()) {
-                        found.computeIfAbsent(callers, any -> new EnumMap<>(Place.class))
-                            .computeIfAbsent(place, any -> new ArrayList<>())
+                        found.computeIfAbsent(new Row(callers, place), any -> new ArrayList<>())
                             .add(load(group, place, callers, MEASURE_NS));
                     }
                 }
             }
         }
-        System.out.println("| callers | reads | p50 us | reads a second | the leader's CPU us each |");
-        System.out.println("|---|---|---|---|---|");
-        found.forEach((callers, places) -> places
-            .forEach(
-                (place, figures) -> System.out.printf(Locale.ROOT, "| %d | %s | %s | %s | %s |%n", callers, place.title,
-                    spread("%,.0f", figures.stream().map(Figures::p50).sorted().toList()),
-                    spread("%,.0f", figures.stream().map(Figures::perSecond).sorted().toList()),
-                    spread("%,.2f", figures.stream().map(Figures::leaderUs).sorted().toList()))));
+        new Table<Row>()
+            .text("callers", Row::callers)
+            .text("reads", row -> row.place().title)
+            .text("p50 us", row -> Spread.of(found.get(row), Figures::p50).format("%,.0f"))
+            .text("reads a second", row -> Spread.of(found.get(row), Figures::perSecond).format("%,.0f"))
+            .text("the leader's CPU us each", row -> Spread.of(found.get(row), Figures::leaderUs).format("%,.2f"))
+            .print(System.out, found.keySet());
     }
 
     private static Figures load(Group group, Place place, int callerCount, long ns) throws InterruptedException {
@@ -143,10 +144,5 @@ final class ReadPlaces {
             }
         }
         return sum;
-    }
-
-    private static String spread(String format, List<Double> sorted) {
-        final String all = format + " (" + format + "-" + format + ")";
-        return String.format(Locale.ROOT, all, sorted.get(sorted.size() / 2), sorted.getFirst(), sorted.getLast());
     }
 }

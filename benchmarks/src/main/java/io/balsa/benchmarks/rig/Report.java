@@ -5,14 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.Results.Topic;
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 import io.balsa.raft.RaftStatus;
 
-/** The tables: medians over the repeats with the least and the greatest, and ratios to the floor and the best peer. */
+/** Prints the tables of a comparison: the spread of each figure, and its ratios to the floor and the best peer. */
 final class Report {
+    private static final String RATE = "opsPerSecond";
     /** As {@link RaftStatus.Stage} names them. */
     private static final List<String> STAGES =
         List.of("queue", "send", "force", "follower_force", "commit", "apply", "answer", "total");
@@ -23,6 +24,25 @@ final class Report {
     Report(Plan plan, Results results) {
         this.plan = plan;
         this.results = results;
+    }
+
+    /** Holds the figures of one system under one load. */
+    private record Row(Results results, Topic topic, Contender system, int load) {
+        double[] values(String name) {
+            return results.values(topic, system, load, name);
+        }
+
+        boolean has(String name) {
+            return values(name).length > 0;
+        }
+
+        Spread spread(String name) {
+            return Spread.of(values(name));
+        }
+
+        String toLeastPeer(String name) {
+            return ratio(values(name), results.leastOfPeers(topic, load, name));
+        }
     }
 
     void print(PrintStream out, String surroundings) {
@@ -58,45 +78,52 @@ final class Report {
         }
         out.printf("%n%s%n", topic.title());
         printCalls(out, topic);
-        out.printf("| system | %s | ops/s (min-max) | p50 us (min-max) | p99 us (min-max) | p50 : floor "
-            + "| p50 : best peer | p99 : best peer | ops/s : best peer | cpu us/op | flushes/s "
-            + "| B/op written by a member | others' cpu, steal | warm-up s |%n",
-            topic.kind() == Cell.Kind.RATE ? "a second" : "outstanding");
-        out.println("|---".repeat(14) + '|');
+        final Table<Row> measured = loads(topic);
+        final Table<Row> missing =
+            systemAndLoad(topic).text("", row -> row.system().program().orElseThrow() + " is not on the PATH");
+        out.println(measured.header());
         for (int load : loads) {
             for (Contender system : plan.systems()) {
-                final double[] ops = results.values(topic, system, load, "opsPerSecond");
-                if (ops.length > 0) {
-                    printLoad(out, topic, system, load, ops);
+                final Row row = new Row(results, topic, system, load);
+                if (row.has(RATE)) {
+                    out.println(measured.line(row));
                 } else if (system.can(topic.layout(), topic.forced()) && !system.isInstalled()) {
-                    out.printf(Locale.ROOT, "| %s | %,d | %s is not on the PATH |%n", system.label(), load,
-                        system.program().orElseThrow());
+                    out.println(missing.line(row));
                 }
             }
         }
     }
 
-    private void printLoad(PrintStream out, Topic topic, Contender system, int load, double[] ops) {
-        final double[] p50 = results.values(topic, system, load, "p50us");
-        final double[] p99 = results.values(topic, system, load, "p99us");
-        out.printf(Locale.ROOT,
-            "| %s | %,d | %s | %s | %s | %s | %s | %s | %s | %.1f | %,.0f | %s | %.2f, %.2f | %s |%n",
-            system.label(), load, spread(ops, "%,.0f"), spread(p50, "%,.0f"), spread(p99, "%,.0f"),
-            ratio(p50, results.floor(topic)), ratio(p50, results.leastOfPeers(topic, load, "p50us")),
-            ratio(p99, results.leastOfPeers(topic, load, "p99us")),
-            ratio(ops, results.mostOfPeers(topic, load, "opsPerSecond")),
-            Results.median(results.values(topic, system, load, "cpuUsPerOp")),
-            Results.median(results.values(topic, system, load, "flushesPerSecond")), written(topic, system, load),
-            most(results.values(topic, system, load, "othersCpu")),
-            most(results.values(topic, system, load, "steal")), warmUp(topic, system, load));
+    private static Table<Row> systems() {
+        return new Table<Row>().text("system", row -> row.system().label());
     }
 
-    private String written(Topic topic, Contender system, int load) {
-        if (system.isFloor() || topic.kind() == Cell.Kind.RATE) {
+    private static Table<Row> systemAndLoad(Topic topic) {
+        return systems().number(topic.kind() == Cell.Kind.RATE ? "a second" : "outstanding", "%,.0f", Row::load);
+    }
+
+    private Table<Row> loads(Topic topic) {
+        return systemAndLoad(topic)
+            .spread("ops/s (min-max)", "%,.0f", row -> row.values(RATE))
+            .spread("p50 us (min-max)", "%,.0f", row -> row.values("p50us"))
+            .spread("p99 us (min-max)", "%,.0f", row -> row.values("p99us"))
+            .text("p50 : floor", row -> ratio(row.values("p50us"), results.floor(topic)))
+            .text("p50 : best peer", row -> row.toLeastPeer("p50us"))
+            .text("p99 : best peer", row -> row.toLeastPeer("p99us"))
+            .text("ops/s : best peer", row -> ratio(row.values(RATE), results.mostOfPeers(topic, row.load(), RATE)))
+            .number("cpu us/op", "%.1f", row -> row.spread("cpuUsPerOp").median())
+            .number("flushes/s", "%,.0f", row -> row.spread("flushesPerSecond").median())
+            .text("B/op written by a member", Report::written)
+            .text("others' cpu, steal", row -> String.format(Locale.ROOT, "%.2f, %.2f",
+                row.spread("othersCpu").greatest(), row.spread("steal").greatest()))
+            .text("warm-up s", Report::warmUp);
+    }
+
+    private static String written(Row row) {
+        if (row.system().isFloor() || row.topic().kind() == Cell.Kind.RATE) {
             return "";
         }
-        final double[] bytes = results.values(topic, system, load, Device.FIGURE);
-        return bytes.length == 0 ? "not available" : spread(bytes, "%,.0f");
+        return row.has(Device.FIGURE) ? row.spread(Device.FIGURE).format("%,.0f") : "not available";
     }
 
     private void printCalls(PrintStream out, Topic topic) {
@@ -111,87 +138,63 @@ final class Report {
     }
 
     /** Gives the median length, and counts the starts that reached the cap before they were steady. */
-    private String warmUp(Topic topic, Contender system, int load) {
-        final double[] seconds = results.values(topic, system, load, "warmSeconds");
-        if (seconds.length == 0) {
+    private static String warmUp(Row row) {
+        if (!row.has("warmSeconds")) {
             return "";
         }
-        final long capped = Arrays.stream(results.values(topic, system, load, "steady")).filter(is -> is == 0).count();
-        return String.format(Locale.ROOT, "%.0f", Results.median(seconds))
-            + (capped == 0 ? "" : ", " + capped + " of " + seconds.length + " not steady");
+        final long capped = Arrays.stream(row.values("steady")).filter(is -> is == 0).count();
+        return String.format(Locale.ROOT, "%.0f", row.spread("warmSeconds").median())
+            + (capped == 0 ? "" : ", " + capped + " of " + row.values("warmSeconds").length + " not steady");
     }
 
     private void printBesideLeader(PrintStream out, Topic topic) {
-        if (results.medianOf(topic, Contender.CLIENT, 1, "atLeader.p50us").isEmpty()) {
-            return;
-        }
-        out.printf("%none write at a time, p50 us (min-max); each difference is of two loads in a row in one group%n%n"
-            + "| %s | RaftNode.submit in the leader's process | difference |%n|---|---|---|%n| %s |%n",
-            Contender.CLIENT.label(), Stream.of("p50us", "atLeader.p50us", "overLeader.p50us")
-                .map(name -> spread(results.values(topic, Contender.CLIENT, 1, name), "%,.0f"))
-                .collect(Collectors.joining(" | ")));
+        printRows(out, "one write at a time, p50 us (min-max); each difference is of two loads in a row in one group",
+            rows(topic, List.of(Contender.CLIENT), List.of(1), "atLeader.p50us"), new Table<Row>()
+                .spread(Contender.CLIENT.label(), "%,.0f", row -> row.values("p50us"))
+                .spread("RaftNode.submit in the leader's process", "%,.0f", row -> row.values("atLeader.p50us"))
+                .spread("difference", "%,.0f", row -> row.values("overLeader.p50us")));
     }
 
     private void printStages(PrintStream out, Topic topic) {
-        final List<Integer> told = plan.outstanding().stream()
-            .filter(load -> results.medianOf(topic, Contender.BALSA, load, "total.p50us").isPresent()).toList();
-        if (told.isEmpty()) {
-            return;
-        }
-        out.printf("%nwhere the time goes in %s, p50 us (p99 us), force beside commit%n%n", Contender.BALSA.label());
-        out.printf("| outstanding | %s |%n|---%s|%n", String.join(" | ", STAGES), "|---".repeat(STAGES.size()));
-        for (int load : told) {
-            out.printf(Locale.ROOT, "| %,d | %s |%n", load, STAGES.stream().map(stage -> stage(topic, load, stage))
-                .collect(Collectors.joining(" | ")));
-        }
+        final Table<Row> table = new Table<Row>().number("outstanding", "%,.0f", Row::load);
+        STAGES.forEach(stage -> table.text(stage, row -> stage(row, stage)));
+        printRows(out, "where the time goes in " + Contender.BALSA.label() + ", p50 us (p99 us), force beside commit",
+            rows(topic, List.of(Contender.BALSA), plan.outstanding(), "total.p50us"), table);
     }
 
-    /** Empty where no command was followed that far. */
-    private String stage(Topic topic, int load, String stage) {
-        final OptionalDouble p50 = results.medianOf(topic, Contender.BALSA, load, stage + ".p50us");
-        final OptionalDouble p99 = results.medianOf(topic, Contender.BALSA, load, stage + ".p99us");
-        return p50.isEmpty() || p99.isEmpty() ? ""
-            : String.format(Locale.ROOT, "%,.0f (%,.0f)", p50.getAsDouble(), p99.getAsDouble());
+    /** Is empty where no command was followed that far. */
+    private static String stage(Row row, String stage) {
+        return row.has(stage + ".p50us") && row.has(stage + ".p99us") ? String.format(Locale.ROOT, "%,.0f (%,.0f)",
+            row.spread(stage + ".p50us").median(), row.spread(stage + ".p99us").median()) : "";
     }
 
     private void printTimes(PrintStream out, Topic topic) {
-        if (!results.any(topic::covers)) {
-            return;
-        }
-        out.printf("%n%s%n%n| system | ms (min-max) | how often | : best peer |%n|---|---|---|---|%n", topic.title());
-        for (Contender system : plan.systems()) {
-            final double[] times = results.values(topic, system, 1, "ms");
-            if (times.length > 0) {
-                out.printf(Locale.ROOT, "| %s | %s | %d | %s |%n", system.label(), spread(times, "%,.0f"), times.length,
-                    ratio(times, results.leastOfPeers(topic, 1, "ms")));
-            }
-        }
+        printRows(out, topic.title(), rows(topic, plan.systems(), List.of(1), "ms"), systems()
+            .spread("ms (min-max)", "%,.0f", row -> row.values("ms"))
+            .text("how often", row -> row.values("ms").length)
+            .text(": best peer", row -> row.toLeastPeer("ms")));
     }
 
     private void printIdle(PrintStream out, Topic topic) {
-        if (!results.any(topic::covers)) {
-            return;
-        }
-        out.printf("%n%s%n%n| system | %% of a core, all its nodes (min-max) |%n|---|---|%n", topic.title());
-        for (Contender system : plan.systems()) {
-            final double[] percent = results.values(topic, system, 0, "percent");
-            if (percent.length > 0) {
-                out.printf("| %s | %s |%n", system.label(), spread(percent, "%.1f"));
-            }
+        printRows(out, topic.title(), rows(topic, plan.systems(), List.of(0), "percent"),
+            systems().spread("% of a core, all its nodes (min-max)", "%.1f", row -> row.values("percent")));
+    }
+
+    /** Returns the rows that have the named figure. */
+    private List<Row> rows(Topic topic, List<Contender> systems, List<Integer> loads, String name) {
+        return loads.stream().flatMap(load -> systems.stream().map(system -> new Row(results, topic, system, load)))
+            .filter(row -> row.has(name)).toList();
+    }
+
+    private static void printRows(PrintStream out, String title, List<Row> rows, Table<Row> table) {
+        if (!rows.isEmpty()) {
+            out.printf("%n%s%n%n", title);
+            table.print(out, rows);
         }
     }
 
     static String ratio(double[] values, OptionalDouble base) {
         return base.isPresent() && values.length > 0
-            ? String.format(Locale.ROOT, "%.2f", Results.median(values) / base.getAsDouble()) : "";
-    }
-
-    private static double most(double[] values) {
-        return Arrays.stream(values).max().orElse(0);
-    }
-
-    static String spread(double[] values, String format) {
-        return String.format(Locale.ROOT, "**" + format + "** (" + format + "-" + format + ")",
-            Results.median(values), Arrays.stream(values).min().orElseThrow(), most(values));
+            ? String.format(Locale.ROOT, "%.2f", Spread.of(values).median() / base.getAsDouble()) : "";
     }
 }

@@ -7,6 +7,8 @@ import java.util.OptionalDouble;
 import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 
+import io.balsa.harness.report.Spread;
+
 /**
  * What was measured, asked for by circumstances.
  *
@@ -56,7 +58,7 @@ record Results(List<Cell> cells) {
     }
 
     static OptionalDouble medianOf(double[] values) {
-        return values.length == 0 ? OptionalDouble.empty() : OptionalDouble.of(median(values));
+        return values.length == 0 ? OptionalDouble.empty() : OptionalDouble.of(Spread.of(values).median());
     }
 
     /**
@@ -90,12 +92,5 @@ record Results(List<Cell> cells) {
 
     boolean any(Predicate<Cell> test) {
         return cells.stream().anyMatch(test);
-    }
-
-    static double median(double[] values) {
-        final double[] sorted = values.clone();
-        Arrays.sort(sorted);
-        final int middle = sorted.length / 2;
-        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
@@ -19,6 +20,7 @@ import io.balsa.benchmarks.Scratch;
 import io.balsa.benchmarks.Tally;
 import io.balsa.benchmarks.Tally.Add;
 import io.balsa.benchmarks.Tally.Command;
+import io.balsa.harness.report.Table;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.RaftEvent;
 import io.balsa.typed.TypedMachine;
@@ -50,7 +52,7 @@ public final class SnapshotPause {
 
     private enum Form { PERSISTENT, COPIED }
 
-    private record Span(long fromNs, long toNs) {
+    private record Row(String commands, Histogram took) {
     }
 
     private SnapshotPause(int rate, int accounts) {
@@ -69,8 +71,6 @@ public final class SnapshotPause {
         final int accounts = args.length > 3 ? Integer.parseInt(args[3]) : 1_000_000;
         NodeLogs.warningsOnly();
         System.out.printf(Locale.ROOT, "%,d accounts, %,d commands a second for %d s%n%n", accounts, rate, seconds);
-        System.out.println("| state | commands | count | p50 ms | p99 ms | p99.9 ms | longest ms |");
-        System.out.println("|---|---|---|---|---|---|---|");
         final Form form = Form.valueOf(args[0].toUpperCase(Locale.ROOT));
         System.out.println(new SnapshotPause(rate, accounts).measure(form, seconds));
     }
@@ -97,8 +97,7 @@ public final class SnapshotPause {
                 final long dueNs = dueNs(startNs, i);
                 (isBusy(dueNs, dueNs + tookNs[i]) ? during : usual).recordValue(tookNs[i]);
             }
-            print(name, "usual", usual);
-            print(name, "during a snapshot", during);
+            print(name, List.of(new Row("usual", usual), new Row("during a snapshot", during)));
             return String.format(Locale.ROOT, "%n%s: %d snapshots; the median freeze took %.3f ms and the median write"
                 + " %.0f ms; the collector took %d ms", name, writes.getTotalCount(),
                 freezes.getValueAtPercentile(50) / 1e6, writes.getValueAtPercentile(50) / 1e6,
@@ -140,7 +139,7 @@ public final class SnapshotPause {
     }
 
     private boolean isBusy(long fromNs, long toNs) {
-        return busy.stream().anyMatch(span -> span.toNs - fromNs >= 0 && toNs - span.fromNs >= 0);
+        return busy.stream().anyMatch(span -> span.toNs() - fromNs >= 0 && toNs - span.fromNs() >= 0);
     }
 
     private synchronized void note(RaftEvent event) {
@@ -153,7 +152,7 @@ public final class SnapshotPause {
 
     private synchronized void noteFreeze(Span span) {
         busy.add(span);
-        freezes.recordValue(span.toNs - span.fromNs);
+        freezes.recordValue(span.ns());
     }
 
     private static long collectorMs() {
@@ -161,10 +160,16 @@ public final class SnapshotPause {
             .mapToLong(GarbageCollectorMXBean::getCollectionTime).sum();
     }
 
-    private static void print(String form, String commands, Histogram took) {
-        System.out.printf(Locale.ROOT, "| %s | %s | %,d | %.2f | %.1f | %.1f | %.1f |%n", form, commands,
-            took.getTotalCount(), took.getValueAtPercentile(50) / 1e6, took.getValueAtPercentile(99) / 1e6,
-            took.getValueAtPercentile(99.9) / 1e6, took.getMaxValue() / 1e6);
+    private static void print(String form, List<Row> rows) {
+        new Table<Row>()
+            .text("state", row -> form)
+            .text("commands", Row::commands)
+            .number("count", "%,.0f", row -> row.took().getTotalCount())
+            .number("p50 ms", "%.2f", row -> row.took().getValueAtPercentile(50) / 1e6)
+            .number("p99 ms", "%.1f", row -> row.took().getValueAtPercentile(99) / 1e6)
+            .number("p99.9 ms", "%.1f", row -> row.took().getValueAtPercentile(99.9) / 1e6)
+            .number("longest ms", "%.1f", row -> row.took().getMaxValue() / 1e6)
+            .print(System.out, rows);
     }
 
     private static String nameOf(int account) {

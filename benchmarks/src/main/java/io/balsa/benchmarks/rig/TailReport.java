@@ -1,21 +1,26 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.PrintStream;
-import java.util.Arrays;
+import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.balsa.benchmarks.rig.Incident.Cause;
 import io.balsa.benchmarks.rig.Results.Topic;
 import io.balsa.harness.report.Chart;
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 
 /** Reports the open loops of one topic at one rate: percentiles, what happened meanwhile, and the longest stalls. */
 record TailReport(Plan plan, Results results, Topic topic, int rate) {
     private static final List<Double> SHOWN = List.of(50.0, 90.0, 99.0, 99.9, 99.99);
     private static final List<Double> SHOWN_NET = List.of(99.0, 99.9, 99.99);
     private static final int STALLS_SHOWN = 3;
+
+    private record Stall(Contender system, Cell cell) {
+    }
 
     /** Returns a report for each rate that was measured. */
     static List<TailReport> all(Plan plan, Results results, Topic topic) {
@@ -32,13 +37,12 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
 
     void print(PrintStream out) {
         out.printf(Locale.ROOT, "%n%s, ms from when each was due; net: less the machine's pauses%n%n", title());
-        out.println("| system | p50 | p90 | p99 | p99.9 | p99.99 | longest | net: p99 | p99.9 | p99.99 | never sent |");
-        out.println("|---".repeat(11) + '|');
-        for (Contender system : systems()) {
-            out.printf(Locale.ROOT, "| %s | %s | %s | %s | %,.0f |%n", system.label(),
-                percentiles(system, SHOWN, false), milliseconds(system, "maxus"), percentiles(system, SHOWN_NET, true),
-                median(system, "unsent"));
-        }
+        final Table<Contender> table = new Table<Contender>().text("system", Contender::label);
+        SHOWN.forEach(at -> table.text(title(at), system -> milliseconds(system, Tails.name(at, false))));
+        table.text("longest", system -> milliseconds(system, "maxus"));
+        SHOWN_NET.forEach(at -> table.text((SHOWN_NET.indexOf(at) == 0 ? "net: " : "") + title(at),
+            system -> milliseconds(system, Tails.name(at, true))));
+        table.number("never sent", "%,.0f", system -> median(system, "unsent")).print(out, systems());
         printIncidents(out);
         printStalls(out);
     }
@@ -46,13 +50,11 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     private void printIncidents(PrintStream out) {
         out.printf("%nmeanwhile, on all nodes together: ms in all (the longest), and in the last three columns how "
             + "often (ms of the longest latency around them)%n%n");
-        out.printf("| system | %s |%n|---%s|%n",
-            Arrays.stream(Cause.values()).map(Cause::words).collect(Collectors.joining(" | ")),
-            "|---".repeat(Cause.values().length));
-        for (Contender system : systems()) {
-            out.printf("| %s | %s |%n", system.label(),
-                Arrays.stream(Cause.values()).map(cause -> sum(system, cause)).collect(Collectors.joining(" | ")));
+        final Table<Contender> table = new Table<Contender>().text("system", Contender::label);
+        for (Cause cause : Cause.values()) {
+            table.text(cause.words(), system -> sum(system, cause));
         }
+        table.print(out, systems());
         if (systems().stream().anyMatch(system -> median(system, "privileged") < 1)) {
             out.printf("%nThe hiccup meters were refused real-time priority (taskset, chrt), so the machine's pauses "
                 + "include their waits for the measured threads. Run as root to separate them.%n");
@@ -66,15 +68,21 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     }
 
     private void printStalls(PrintStream out) {
-        out.printf("%nthe longest stalls%n%n| system | ms | at second | coincided with |%n|---|---|---|---|%n");
-        for (Contender system : systems()) {
-            final Topic stalls = topicOf(system, Cell.Kind.STALL);
-            results.cells().stream()
-                .filter(cell -> stalls.covers(cell) && cell.is("system", system) && cell.is("load", rate))
-                .sorted(Comparator.comparingDouble(cell -> -cell.number("ms"))).limit(STALLS_SHOWN)
-                .forEach(cell -> out.printf(Locale.ROOT, "| %s | %,.1f | %.1f | %s |%n", system.label(),
-                    cell.number("ms"), cell.number("atSecond"), cell.values().get("coincided")));
-        }
+        out.printf("%nthe longest stalls%n%n");
+        new Table<Stall>()
+            .text("system", stall -> stall.system().label())
+            .number("ms", "%,.1f", stall -> stall.cell().number("ms"))
+            .number("at second", "%.1f", stall -> stall.cell().number("atSecond"))
+            .text("coincided with", stall -> stall.cell().values().get("coincided"))
+            .print(out, systems().stream().flatMap(this::longestStalls).toList());
+    }
+
+    private Stream<Stall> longestStalls(Contender system) {
+        final Topic stalls = topicOf(system, Cell.Kind.STALL);
+        return results.cells().stream()
+            .filter(cell -> stalls.covers(cell) && cell.is("system", system) && cell.is("load", rate))
+            .sorted(Comparator.comparingDouble(cell -> -cell.number("ms"))).limit(STALLS_SHOWN)
+            .map(cell -> new Stall(system, cell));
     }
 
     /** Returns the percentile plot, as SVG. */
@@ -87,7 +95,8 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
         final Chart chart = Chart.ofPercentiles(yTitle);
         for (Contender system : systems()) {
             for (double at : Tails.PERCENTILES) {
-                chart.percentile(system.label(), at, Math.max(1, median(system, Tails.name(at, net))) / 1e3);
+                chart.percentile(system.colour(), system.label(), at,
+                    Math.max(1, median(system, Tails.name(at, net))) / 1e3);
             }
         }
         return chart;
@@ -98,9 +107,8 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
             new Topic(topic.layout(), topic.forced(), Cell.Kind.WRITE, topic.bytes()).title());
     }
 
-    private String percentiles(Contender system, List<Double> percentiles, boolean net) {
-        return percentiles.stream().map(at -> milliseconds(system, Tails.name(at, net)))
-            .collect(Collectors.joining(" | "));
+    private static String title(double percentile) {
+        return "p" + BigDecimal.valueOf(percentile).stripTrailingZeros().toPlainString();
     }
 
     private String milliseconds(Contender system, String name) {
@@ -109,7 +117,7 @@ record TailReport(Plan plan, Results results, Topic topic, int rate) {
     }
 
     private double median(Contender system, String name) {
-        return Results.median(values(system, name));
+        return Spread.of(values(system, name)).median();
     }
 
     private double[] values(Contender system, String name) {

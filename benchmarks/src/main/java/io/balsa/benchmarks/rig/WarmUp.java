@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.harness.report.Spread;
+
 /**
  * Warms a system in rounds of a second until it is steady: its rate has stopped rising and this JVM's compilers are
  * nearly idle. Each round runs all the loads that are measured later, so that none of them meets cold code.
@@ -71,11 +73,11 @@ final class WarmUp {
         }
         final List<Round> last = rounds.subList(count - WINDOW, count);
         return rate(last) <= MOST_RISE * rate(rounds.subList(count - 2 * WINDOW, count - WINDOW))
-            && Results.median(last.stream().mapToDouble(Round::compiling).toArray()) <= MOST_COMPILING;
+            && Spread.of(last, Round::compiling).median() <= MOST_COMPILING;
     }
 
     private static double rate(List<Round> window) {
-        return Results.median(window.stream().mapToDouble(Round::rate).toArray());
+        return Spread.of(window, Round::rate).median();
     }
 
     private long ns() {

@@ -109,7 +109,7 @@ final class Written {
     private void add(Chart chart, Topic topic, Contender system, int load, String name) {
         final OptionalDouble median = results.medianOf(topic, system, load, name);
         if (median.isPresent()) {
-            chart.point(system.label(), load, median.getAsDouble());
+            chart.point(system.colour(), system.label(), load, median.getAsDouble());
         }
     }
 }

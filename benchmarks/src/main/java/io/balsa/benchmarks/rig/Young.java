@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.balsa.benchmarks.Scratch;
+import io.balsa.harness.report.Table;
 
 /**
  * Measures three young JVMs: the time to their first write, and their first commands one at a time, at the first leader
@@ -34,19 +35,34 @@ final class Young implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int FIRST_PORT = Ports.firstFor(ProcessHandle.current().pid());
     private static final int CLIENT_PORT = FIRST_PORT + 50;
+    private static final Table<Row> TABLE = new Table<Row>()
+        .text("system", Row::system)
+        .text("leader", Row::leader)
+        .number("first write ms", "%,.0f", row -> row.firstNs() / 1e6)
+        .text("idle, percent of a core", Row::idle)
+        .number("p50 us of the first 100", "%,.0f", row -> row.micros(0, 100, 0.5))
+        .number("to 1,000", "%,.0f", row -> row.micros(100, 1_000, 0.5))
+        .number("to 10,000", "%,.0f", row -> row.micros(1_000, COMMANDS, 0.5))
+        .number("p99 us", "%,.0f", row -> row.micros(0, COMMANDS, 0.99))
+        .number("longest ms", "%.1f", row -> Arrays.stream(row.tookNs()).max().orElseThrow() / 1e6)
+        .number("all, s", "%.2f", row -> Arrays.stream(row.tookNs()).sum() / 1e9);
 
     private final Scratch scratch = new Scratch();
     private final List<Process> processes = new ArrayList<>();
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     private final long startNs = System.nanoTime();
 
+    private record Row(String system, String leader, long firstNs, String idle, long[] tookNs) {
+        double micros(int from, int to, double quantile) {
+            return Arrays.stream(tookNs, from, to).sorted().toArray()[(int) (quantile * (to - from))] / 1e3;
+        }
+    }
+
     /** Prints two rows for each system and repeat. */
     public static void main(String[] args) throws IOException, InterruptedException {
         final List<String> systems =
             args.length > 1 ? List.of(args).subList(1, args.length) : List.of("typed", "store");
-        System.out.println("| system | leader | first write ms | idle, percent of a core |"
-            + " p50 us of the first 100 | to 1,000 | to 10,000 | p99 us | longest ms | all, s |");
-        System.out.println("|---|---|---|---|---|---|---|---|---|---|");
+        System.out.println(TABLE.header());
         for (int left = args.length > 0 ? Integer.parseInt(args[0]) : 2; left > 0; left--) {
             for (final String system : systems) {
                 try (Young young = new Young()) {
@@ -172,15 +188,7 @@ final class Young implements AutoCloseable {
     }
 
     private static void print(String system, String leader, long firstNs, String idle, long[] tookNs) {
-        System.out.printf(Locale.ROOT, "| %s | %s | %,d | %s | %,d | %,d | %,d | %,d | %.1f | %.2f |%n", system, leader,
-            firstNs / 1_000_000, idle, micros(tookNs, 0, 100, 0.5), micros(tookNs, 100, 1_000, 0.5),
-            micros(tookNs, 1_000, COMMANDS, 0.5), micros(tookNs, 0, COMMANDS, 0.99),
-            Arrays.stream(tookNs).max().orElseThrow() / 1e6, Arrays.stream(tookNs).sum() / 1e9);
-    }
-
-    private static long micros(long[] tookNs, int from, int to, double quantile) {
-        return Arrays.stream(tookNs, from, to).sorted().skip((long) (quantile * (to - from))).findFirst().orElseThrow()
-            / 1_000;
+        System.out.println(TABLE.line(new Row(system, leader, firstNs, idle, tookNs)));
     }
 
     @Override

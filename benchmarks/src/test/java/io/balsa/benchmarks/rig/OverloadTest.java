@@ -129,10 +129,10 @@ final class OverloadTest {
         assertEquals("| query | yes | **1,000** (900-1,100) | 10 x | **10.0** (9.0-10.0) | **0.90** (0.00-1.00) "
             + "| **1.00** (1.00-1.00) | **90** (0-91) | **0** (0-100) | **1.10** (1.00-inf) | **0** (0-2) "
             + "| **0.50** (0.25-inf) |",
-            Overload.row(Way.QUERY, true, List.of(900.0, 1100.0, 1000.0), 10, List.of(
+            Overload.TABLE.line(new Overload.Row(Way.QUERY, true, List.of(900.0, 1100.0, 1000.0), 10, List.of(
                 new Overload.Figures(10, 1, 1, 0.9, 0, 1, 0, 0.5),
                 new Overload.Figures(9, 0, 1, 0, 1, Double.POSITIVE_INFINITY, 2, Double.POSITIVE_INFINITY),
-                new Overload.Figures(10, 0.9, 1, 0.91, 0, 1.1, 0, 0.25))));
+                new Overload.Figures(10, 0.9, 1, 0.91, 0, 1.1, 0, 0.25)))));
     }
 
     @Test

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 
@@ -160,6 +162,19 @@ final class ReportTest {
         DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(files.getLast().toFile());
         final String json = Files.readString(files.getFirst());
         assertTrue(json.contains("\"surroundings\": \"a \\\"machine\\\"\"") && json.contains("\"p50us\": 240.0"), json);
+    }
+
+    @Test
+    void aSystemKeepsItsColourWhateverElseIsDrawn(@TempDir Path dir) throws Exception {
+        for (String systems : List.of("balsa,jgroups,aeron", "aeron,balsa")) {
+            final Plan plan = Plan.parse(List.of("--size", "64", "--systems", systems, "--out", dir + "/r"));
+            final String svg = Files.readString(new Written(plan, measured(plan), "").toFiles().getLast());
+            assertEquals(plan.systems().stream().map(system -> system.colour().rgb()).collect(Collectors.toSet()),
+                Pattern.compile("<polyline.* stroke=\"(.*?)\"").matcher(svg).results().map(line -> line.group(1))
+                    .collect(Collectors.toSet()));
+        }
+        assertEquals(Contender.values().length,
+            Stream.of(Contender.values()).map(Contender::colour).distinct().count());
     }
 
     @Test

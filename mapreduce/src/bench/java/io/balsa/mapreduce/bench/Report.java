@@ -9,12 +9,17 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.balsa.harness.report.Bars;
+import io.balsa.harness.report.Table;
 
-/** The comparison for machines and for eyes. */
+/** Gives the comparison as a table, as JSON and as a chart. */
 final class Report {
-    private static final int WIDTH = 760;
-    private static final int LABELS = 200;
-    private static final int BAR = 26;
+    static final Table<Result> TABLE = new Table<Result>()
+        .text("word count", result -> result.row().name())
+        .text("MB/s (min-max)", result -> result.speed().format("%.1f"))
+        .text("runs", Result::runs)
+        .text("goal", result -> result.row().goal() == 0 ? "" : result.row().goal())
+        .text("distinct/words", Result::answer);
 
     private Report() {
     }
@@ -36,7 +41,7 @@ final class Report {
         for (final Pair pair : PAIRS) {
             find(results, pair.ours).ifPresent(ours -> find(results, pair.theirs).ifPresent(theirs ->
                 lines.add(String.format(Locale.ROOT, "%s / %s = %.2f (wanted: %.1f)", pair.ours, pair.theirs,
-                    ours.median() / theirs.median(), pair.wanted))));
+                    ours.speed().median() / theirs.speed().median(), pair.wanted))));
         }
         return lines;
     }
@@ -52,9 +57,9 @@ final class Report {
             row.addProperty("row", result.row().name());
             row.addProperty("balsa", result.row().ours());
             row.addProperty("heap", result.row().heap());
-            row.addProperty("median", tenths(result.median()));
-            row.addProperty("min", tenths(result.least()));
-            row.addProperty("max", tenths(result.greatest()));
+            row.addProperty("median", tenths(result.speed().median()));
+            row.addProperty("min", tenths(result.speed().least()));
+            row.addProperty("max", tenths(result.speed().greatest()));
             row.addProperty("runs", result.runs());
             row.addProperty("goal", result.row().goal());
             row.addProperty("counted", result.answer());
@@ -76,32 +81,7 @@ final class Report {
     }
 
     static String svg(List<Result> results) {
-        final double most = results.stream().mapToDouble(Result::greatest).max().orElse(1);
-        final double scale = (WIDTH - LABELS - 60) / most;
-        final int height = (results.size() + 1) * BAR + 12;
-        final StringBuilder svg = new StringBuilder(String.format(Locale.ROOT,
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" font-family=\"sans-serif\" "
-                + "font-size=\"13\">%n<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>%n"
-                + "<text x=\"8\" y=\"20\">word count, megabytes a second: median, least to greatest; red: the goal"
-                + "</text>%n", WIDTH, height));
-        for (int i = 0; i < results.size(); i++) {
-            final Result result = results.get(i);
-            final int y = (i + 1) * BAR + 4;
-            svg.append(String.format(Locale.ROOT, "<text x=\"8\" y=\"%d\">%s</text>"
-                    + "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"16\" fill=\"%s\"/>"
-                    + "<line x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\" stroke=\"black\"/>"
-                    + "<text x=\"%.1f\" y=\"%d\">%.0f</text>%n",
-                y + 13, result.row().name(), LABELS, y, result.median() * scale,
-                result.row().ours() ? "#2b7bba" : "#b0b0b0", LABELS + result.least() * scale,
-                LABELS + result.greatest() * scale, y + 8, y + 8, LABELS + result.greatest() * scale + 6, y + 13,
-                result.median()));
-            if (result.row().goal() > 0) {
-                final double x = LABELS + result.row().goal() * scale;
-                svg.append(String.format(Locale.ROOT,
-                    "<line x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\" stroke=\"red\" stroke-width=\"2\"/>%n",
-                    x, x, y - 2, y + 18));
-            }
-        }
-        return svg.append("</svg>\n").toString();
+        return Bars.draw("word count, megabytes a second: median, least to greatest; red: the goal", results.stream()
+            .map(one -> new Bars.Bar(one.row().name(), one.row().system(), one.speed(), one.row().goal())).toList());
     }
 }

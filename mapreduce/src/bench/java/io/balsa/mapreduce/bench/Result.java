@@ -1,12 +1,14 @@
 package io.balsa.mapreduce.bench;
 
-import java.util.Arrays;
-import java.util.Locale;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.harness.report.Spread;
 
 /** What a row came to, in megabytes a second. */
 final class Result {
     private final Row row;
-    private double[] speeds = {};
+    private final List<Double> speeds = new ArrayList<>();
     private String answer = "";
 
     Result(Row row) {
@@ -14,9 +16,7 @@ final class Result {
     }
 
     void add(double speed, String counted) {
-        speeds = Arrays.copyOf(speeds, speeds.length + 1);
-        speeds[speeds.length - 1] = speed;
-        Arrays.sort(speeds);
+        speeds.add(speed);
         answer = counted;
     }
 
@@ -30,23 +30,10 @@ final class Result {
     }
 
     int runs() {
-        return speeds.length;
+        return speeds.size();
     }
 
-    double median() {
-        return (speeds[(speeds.length - 1) / 2] + speeds[speeds.length / 2]) / 2;
-    }
-
-    double least() {
-        return speeds[0];
-    }
-
-    double greatest() {
-        return speeds[speeds.length - 1];
-    }
-
-    String line() {
-        return String.format(Locale.ROOT, "%-28s %8.1f %8.1f %8.1f %5d %6s %18s", row.name(), median(), least(),
-            greatest(), runs(), row.goal() == 0 ? "-" : Integer.toString(row.goal()), answer);
+    Spread speed() {
+        return Spread.of(speeds, Double::doubleValue);
     }
 }

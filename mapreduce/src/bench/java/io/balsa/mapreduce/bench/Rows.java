@@ -1,11 +1,17 @@
 package io.balsa.mapreduce.bench;
 
+import static io.balsa.harness.report.SystemColour.BALSA;
+import static io.balsa.harness.report.SystemColour.COREUTILS;
+import static io.balsa.harness.report.SystemColour.DUCKDB;
+import static io.balsa.harness.report.SystemColour.JDK;
+
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.harness.report.SystemColour;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.samples.LabWordCount;
@@ -31,26 +37,26 @@ final class Rows {
     private static final Map<String, String> SPACES = Map.of("words", "spaces");
 
     static final List<Row> ALL = List.of(
-        new Row(IN_MEMORY, true, Text.ZIPF, 300, OURS, 8, 9, Rows::inMemory),
-        new Row("bytes, files", true, Text.ZIPF, 170, OURS, 5, 9,
+        new Row(IN_MEMORY, BALSA, Text.ZIPF, 300, OURS, 8, 9, Rows::inMemory),
+        new Row("bytes, files", BALSA, Text.ZIPF, 170, OURS, 5, 9,
             (in, out) -> files(new WordCount().define(SPACES), in, out)),
-        new Row(TYPED, true, Text.ZIPF, 100, OURS, 3, 7,
+        new Row(TYPED, BALSA, Text.ZIPF, 100, OURS, 3, 7,
             (in, out) -> files(new TypedWordCount().define(Map.of()), in, out)),
-        new Row(STRINGS, true, Text.ZIPF, 50, OURS, 2, 4,
+        new Row(STRINGS, BALSA, Text.ZIPF, 50, OURS, 2, 4,
             (in, out) -> files(Job.named("strings").mapper(LabWordCount.Count.class).combiner(LabWordCount.Sum.class)
                 .reducer(LabWordCount.Sum.class), in, out)),
-        new Row("bytes, files, 8 M words", true, Text.EVEN, 45, OURS, 1, 3,
+        new Row("bytes, files, 8 M words", BALSA, Text.EVEN, 45, OURS, 1, 3,
             (in, out) -> files(new WordCount().define(SPACES), in, out)),
-        new Row("HashMap, one thread", false, Text.ZIPF, 0, THEIRS, 1, 3, Rivals::hashMap),
-        new Row(STREAMS, false, Text.ZIPF, 0, THEIRS, 2, 5, Rivals::parallelStreams),
-        new Row("sort | uniq -c", false, Text.ZIPF, 0, THEIRS, 0, 2, Rivals::sortUniq),
-        new Row(DUCK_DB, false, Text.ZIPF, 0, THEIRS, 2, 9, Rivals::duckDb),
-        new Row(SPARK, false, Text.ZIPF, 0, THEIRS, 1, 3, SparkRival::count),
-        new Row(SMALL_BYTES, true, Text.SMALL, 0, OURS, 1, 5,
+        new Row("HashMap, one thread", JDK, Text.ZIPF, 0, THEIRS, 1, 3, Rivals::hashMap),
+        new Row(STREAMS, JDK, Text.ZIPF, 0, THEIRS, 2, 5, Rivals::parallelStreams),
+        new Row("sort | uniq -c", COREUTILS, Text.ZIPF, 0, THEIRS, 0, 2, Rivals::sortUniq),
+        new Row(DUCK_DB, DUCKDB, Text.ZIPF, 0, THEIRS, 2, 9, Rivals::duckDb),
+        new Row(SPARK, SystemColour.SPARK, Text.ZIPF, 0, THEIRS, 1, 3, SparkRival::count),
+        new Row(SMALL_BYTES, BALSA, Text.SMALL, 0, OURS, 1, 5,
             (in, out) -> files(new WordCount().define(SPACES), in, out, MANY_REDUCES)),
-        new Row(SMALL_TYPED, true, Text.SMALL, 0, OURS, 1, 3,
+        new Row(SMALL_TYPED, BALSA, Text.SMALL, 0, OURS, 1, 3,
             (in, out) -> files(new TypedWordCount().define(Map.of()), in, out, MANY_REDUCES)),
-        new Row(SMALL_SPARK, false, Text.SMALL, 0, THEIRS, 1, 3,
+        new Row(SMALL_SPARK, SystemColour.SPARK, Text.SMALL, 0, THEIRS, 1, 3,
             (in, out) -> SparkRival.countSmallFiles(in, out, MANY_REDUCES)));
 
     private Rows() {

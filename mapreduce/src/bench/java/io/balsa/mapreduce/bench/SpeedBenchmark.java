@@ -52,9 +52,8 @@ public final class SpeedBenchmark {
                 child.close();
             }
         }
-        System.out.printf("%-28s %8s %8s %8s %5s %6s %18s%n", "MB/s", "median", "min", "max", "runs", "goal",
-            "distinct/words");
-        results.forEach(result -> System.out.println(result.line()));
+        Report.TABLE.print(System.out, results);
+        System.out.println();
         Report.ratios(results).forEach(System.out::println);
         Files.writeString(directory.resolve("speed.json"), Report.json(results, BYTES));
         Files.writeString(directory.resolve("speed.svg"), Report.svg(results));

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.harness.report.Chart;
+import io.balsa.harness.report.Svg;
 
 /** Writes the report of a run as one HTML page that loads nothing. */
 final class Page {
@@ -37,7 +38,7 @@ final class Page {
     private String write() {
         final List<String> findings = report.findings();
         html.append("<h1 class=\"").append(findings.isEmpty() ? "passed" : "failed").append("\">")
-            .append(Chart.escaped(report.verdict())).append("</h1>\n");
+            .append(Svg.escaped(report.verdict())).append("</h1>\n");
         element("pre", report.title());
         element("p", report.summary());
         findings.stream().limit(MOST_FINDINGS).forEach(finding -> element("pre", finding));
@@ -98,6 +99,6 @@ final class Page {
     }
 
     private void element(String tag, String text) {
-        html.append('<').append(tag).append('>').append(Chart.escaped(text)).append("</").append(tag).append(">\n");
+        html.append('<').append(tag).append('>').append(Svg.escaped(text)).append("</").append(tag).append(">\n");
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.harness.report;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,14 +16,16 @@ public final class Chart {
     private static final int TOP = 60;
     private static final int PLOT_HEIGHT = HEIGHT - TOP - 50;
     private static final int LEGEND_LINE = 18;
+    /** Colours the bands and the lines that stand for no system. None of these is a {@link SystemColour}. */
     private static final List<String> COLOURS =
-        List.of("#0b6e4f", "#c1272d", "#1f5fa8", "#e08e0b", "#7b3fa0", "#555555", "#2aa5a5", "#a05a2c");
+        List.of("#4e79a7", "#e15759", "#59a14f", "#f1a340", "#8f5f9f", "#79706e", "#3f8f8a", "#9c755f");
 
     private final String yTitle;
     private final String xTitle;
     private final Axes axes;
     private final List<Band> bands = new ArrayList<>();
     private final Map<String, List<Point>> lines = new LinkedHashMap<>();
+    private final Map<String, SystemColour> systems = new HashMap<>();
     private final Map<String, Double> levels = new LinkedHashMap<>();
 
     private record Point(double x, double y) {
@@ -85,9 +88,15 @@ public final class Chart {
         return new Chart(yTitle, "percentile", Axes.PERCENTILES);
     }
 
-    /** Adds to a line of a chart {@link #ofPercentiles}. */
-    public void percentile(String name, double percentile, double y) {
-        point(name, (double) Math.round(100 / (100 - percentile)), y);
+    /** Adds to a system's line in a chart {@link #ofPercentiles}. */
+    public void percentile(SystemColour system, String name, double percentile, double y) {
+        point(system, name, (double) Math.round(100 / (100 - percentile)), y);
+    }
+
+    /** Adds to a system's line, which has that system's colour. */
+    public void point(SystemColour system, String name, double x, double y) {
+        systems.put(name, system);
+        point(name, x, y);
     }
 
     /** Adds to the line {@code name}; on a logarithmic axis the number is positive. */
@@ -100,35 +109,32 @@ public final class Chart {
         bands.add(new Band(name, lane, from, to));
     }
 
-    /** A level line over the whole width. */
+    /** Adds a level line over the whole width. */
     public void line(String name, double y) {
         levels.put(name, y);
     }
 
-    /** One picture of some charts side by side, with the legend of the first below. */
+    /** Returns one picture of some charts side by side, with the legend of the first below. */
     public static String beside(String title, List<Chart> charts) {
         final List<String> names = new ArrayList<>(charts.getFirst().lines.keySet());
         final int width = charts.getFirst().width() * charts.size();
-        final int height = HEIGHT + LEGEND_LINE * (1 + (names.size() + 3) / 4);
-        final StringBuilder svg = new StringBuilder(String.format(Locale.ROOT,
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\" "
-                + "font-family=\"sans-serif\" font-size=\"12\">%n"
-                + "<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>%n",
-            width, height, width, height));
-        text(svg, width / 2.0, 24, "middle", title);
+        final Svg svg = new Svg(width, HEIGHT + LEGEND_LINE * (1 + (names.size() + 3) / 4));
+        svg.text(width / 2.0, 24, "middle", title);
         for (int i = 0; i < charts.size(); i++) {
-            svg.append(String.format(Locale.ROOT, "<g transform=\"translate(%d 0)\">%n", width / charts.size() * i));
-            charts.get(i).draw(svg, names);
-            svg.append("</g>\n");
+            final Chart chart = charts.get(i);
+            svg.shifted(width / charts.size() * i, () -> chart.draw(svg, names));
         }
         for (int i = 0; i < names.size(); i++) {
             final double x = LEFT + (i % 4) * (width - LEFT) / 4.0;
-            final double y = HEIGHT + LEGEND_LINE * (1 + i / 4);
-            svg.append(String.format(Locale.ROOT,
-                "<rect x=\"%.0f\" y=\"%.0f\" width=\"12\" height=\"12\" fill=\"%s\"/>%n", x, y - 10, colour(i)));
-            text(svg, x + 18, y, "start", names.get(i));
+            final int y = HEIGHT + LEGEND_LINE * (1 + i / 4);
+            svg.box(x, y - 10, 12, 12, charts.getFirst().colour(names.get(i), names));
+            svg.text(x + 18, y, "start", names.get(i));
         }
-        return svg.append("</svg>\n").toString();
+        return svg.finish();
+    }
+
+    private String colour(String line, List<String> legend) {
+        return systems.containsKey(line) ? systems.get(line).rgb() : colour(legend.indexOf(line));
     }
 
     private static String colour(int index) {
@@ -147,56 +153,50 @@ public final class Chart {
         return width() - LEFT - 20;
     }
 
-    private void draw(StringBuilder svg, List<String> names) {
+    private void draw(Svg svg, List<String> names) {
         final List<Double> places = new ArrayList<>(bands.stream().map(Band::to).toList());
         lines.values().forEach(points -> points.forEach(point -> places.add(point.x())));
         final Scale x = isOverTime() ? Scale.fromZero(places) : Scale.around(places);
         final List<Double> heights = new ArrayList<>(levels.values());
         lines.values().forEach(points -> points.forEach(point -> heights.add(point.y())));
         final Scale y = axes == Axes.LINEAR_OVER_TIME ? Scale.fromZero(heights) : Scale.around(heights);
-        text(svg, LEFT, TOP - 10, "start", yTitle);
-        text(svg, LEFT + plotWidth(), TOP + PLOT_HEIGHT + 36, "end", xTitle);
+        svg.text(LEFT, TOP - 10, "start", yTitle);
+        svg.text(LEFT + plotWidth(), TOP + PLOT_HEIGHT + 36, "end", xTitle);
         for (int tick = x.low(); tick <= x.high(); tick++) {
             final double at = across(x, x.at(tick));
-            stroke(svg, at, TOP, at, TOP + PLOT_HEIGHT, "#dddddd");
-            text(svg, at, TOP + PLOT_HEIGHT + 18, "middle", axes == Axes.PERCENTILES ? nines(tick) : x.label(tick));
+            svg.line(at, TOP, at, TOP + PLOT_HEIGHT, "#dddddd");
+            svg.text(at, TOP + PLOT_HEIGHT + 18, "middle", axes == Axes.PERCENTILES ? nines(tick) : x.label(tick));
         }
         for (int tick = y.low(); tick <= y.high(); tick++) {
             final double at = up(y, y.at(tick));
-            stroke(svg, LEFT, at, LEFT + plotWidth(), at, "#dddddd");
-            text(svg, LEFT - 6, at + 4, "end", y.label(tick));
+            svg.line(LEFT, at, LEFT + plotWidth(), at, "#dddddd");
+            svg.text(LEFT - 6, at + 4, "end", y.label(tick));
         }
         bands.forEach(band -> drawBand(svg, band, x));
         levels.forEach((name, level) -> {
-            stroke(svg, LEFT, up(y, level), LEFT + plotWidth(), up(y, level), "#999999");
-            text(svg, LEFT + plotWidth(), up(y, level) - 4, "end", name);
+            svg.line(LEFT, up(y, level), LEFT + plotWidth(), up(y, level), "#999999");
+            svg.text(LEFT + plotWidth(), up(y, level) - 4, "end", name);
         });
-        lines.forEach((name, points) -> drawLine(svg, points, x, y, colour(names.indexOf(name))));
+        lines.forEach((name, points) -> drawLine(svg, points, x, y, colour(name, names)));
     }
 
-    private void drawBand(StringBuilder svg, Band band, Scale x) {
+    private void drawBand(Svg svg, Band band, Scale x) {
         final double left = across(x, band.from());
         final double wide = Math.max(1, across(x, band.to()) - left);
         final String colour = colour(COLOURS.size() / 2 + band.lane());
-        svg.append(String.format(Locale.ROOT, "<rect x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\" fill=\"%s\" "
-            + "opacity=\"0.15\"><title>%s</title></rect>%n", left, TOP, wide, PLOT_HEIGHT, colour,
-            escaped(band.name())));
-        svg.append(String.format(Locale.ROOT, "<text transform=\"translate(%.1f %d) rotate(90)\" font-size=\"10\" "
-            + "fill=\"%s\">%s</text>%n", left + 2, TOP + 3 + band.lane() * PLOT_HEIGHT / 4, colour,
-            escaped(band.name())));
+        svg.shade(left, TOP, wide, PLOT_HEIGHT, colour, band.name());
+        svg.textDown(left + 2, TOP + 3 + band.lane() * PLOT_HEIGHT / 4, colour, band.name());
     }
 
-    private void drawLine(StringBuilder svg, List<Point> points, Scale x, Scale y, String colour) {
+    private void drawLine(Svg svg, List<Point> points, Scale x, Scale y, String colour) {
         final StringBuilder path = new StringBuilder();
         for (Point point : points) {
             path.append(String.format(Locale.ROOT, "%.1f,%.1f ", across(x, point.x()), up(y, point.y())));
             if (!isOverTime()) {
-                svg.append(String.format(Locale.ROOT, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>%n",
-                    across(x, point.x()), up(y, point.y()), colour));
+                svg.dot(across(x, point.x()), up(y, point.y()), colour);
             }
         }
-        svg.append(String.format(Locale.ROOT,
-            "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>%n", path, colour));
+        svg.polyline(path.toString(), colour);
     }
 
     private double across(Scale x, double value) {
@@ -213,20 +213,5 @@ public final class Chart {
 
     private static String number(int power) {
         return String.format(Locale.ROOT, power < 0 ? "%." + -power + "f" : "%,.0f", Math.pow(10, power));
-    }
-
-    private static void stroke(StringBuilder svg, double x1, double y1, double x2, double y2, String colour) {
-        svg.append(String.format(Locale.ROOT,
-            "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\"/>%n", x1, y1, x2, y2, colour));
-    }
-
-    private static void text(StringBuilder svg, double x, double y, String anchor, String text) {
-        svg.append(String.format(Locale.ROOT, "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>%n", x, y,
-            anchor, escaped(text)));
-    }
-
-    /** Returns the text as the content of an element of SVG or HTML. */
-    public static String escaped(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;");
     }
 }

@@ -1,0 +1,61 @@
+package io.balsa.harness.report;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.StringReader;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+
+import org.junit.jupiter.api.Test;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
+
+/** Reads charts and bars back as XML. */
+final class PicturesTest {
+    private static final String BALSA = SystemColour.BALSA.rgb();
+    private static final String ETCD = SystemColour.ETCD.rgb();
+
+    @Test
+    void aSystemHasItsColourInLinesLegendAndBars() throws Exception {
+        final Chart chart = new Chart("us", "load");
+        chart.point(SystemColour.ETCD, "etcd", 1, 5);
+        chart.point(SystemColour.BALSA, "Balsa <offer> & more", 1, 2);
+        final String lines = Chart.beside("writes", List.of(chart));
+        assertEquals(List.of(ETCD, BALSA), attributes(lines, "polyline", "stroke"));
+        assertEquals(List.of("white", ETCD, BALSA), attributes(lines, "rect", "fill"));
+
+        final String bars = Bars.draw("words", List.of(new Bars.Bar("a", SystemColour.BALSA, Spread.of(1, 2, 4), 0)));
+        assertEquals(List.of("white", BALSA), attributes(bars, "rect", "fill"));
+    }
+
+    @Test
+    void noOtherSystemOrLineSharesAColour() throws Exception {
+        final Set<String> taken = new HashSet<>();
+        Stream.of(SystemColour.values()).forEach(system -> assertTrue(taken.add(system.rgb()), system.name()));
+        final Chart chart = Chart.overTime("MiB", "minutes", false);
+        IntStream.range(0, 8).forEach(node -> chart.point("node " + node, 1, node));
+        attributes(Chart.beside("heap", List.of(chart)), "polyline", "stroke")
+            .forEach(colour -> assertTrue(taken.add(colour), colour));
+        assertEquals(SystemColour.values().length + 8, taken.size());
+    }
+
+    @Test
+    void aGoalBeyondAllBarsSetsTheScale() throws Exception {
+        final String bars = Bars.draw("words", List.of(new Bars.Bar("a", SystemColour.BALSA, Spread.of(50), 100)));
+        assertEquals(List.of("100%", "250.0", "2.0"), attributes(bars, "rect", "width"));
+        assertEquals(List.of("", "200.0", "699.0"), attributes(bars, "rect", "x"));
+    }
+
+    private static List<String> attributes(String svg, String tag, String name) throws Exception {
+        final NodeList elements = DocumentBuilderFactory.newInstance().newDocumentBuilder()
+            .parse(new InputSource(new StringReader(svg))).getElementsByTagName(tag);
+        return IntStream.range(0, elements.getLength()).mapToObj(i -> ((Element) elements.item(i)).getAttribute(name))
+            .toList();
+    }
+}
