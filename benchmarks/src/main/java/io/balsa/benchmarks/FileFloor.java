@@ -1,9 +1,7 @@
 package io.balsa.benchmarks;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 import org.openjdk.jmh.annotations.Benchmark;
@@ -26,26 +24,18 @@ import org.openjdk.jmh.annotations.Threads;
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class FileFloor {
     private static final int FILE_BYTES = 64 << 20;
-    private static final int PAGE = 4096;
 
     /** Bytes written before each force. */
     @Param({"64", "1024"})
     public int bytes;
 
     private Scratch scratch;
-    private FileChannel file;
-    private ByteBuffer data;
-    private long position;
+    private FloorFile file;
 
     @Setup
     public void open() throws IOException {
         scratch = new Scratch();
-        file = FileChannel.open(scratch.resolve("floor"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        for (long at = 0; at < FILE_BYTES; at += PAGE) {
-            file.write(ByteBuffer.allocate(PAGE), at);
-        }
-        file.force(true);
-        data = ByteBuffer.allocateDirect(bytes);
+        file = new FloorFile(scratch.resolve("floor"), FILE_BYTES, bytes, false);
     }
 
     @TearDown
@@ -58,20 +48,13 @@ public class FileFloor {
     @Threads(1)
     @Call("FileChannel.write and force")
     public void writeAndForce() throws IOException {
-        writeOnce();
+        file.append(bytes);
     }
 
     @Benchmark
     @Threads(3)
     @Call("FileChannel.write and force, three files at once")
     public void writeAndForceByThree() throws IOException {
-        writeOnce();
-    }
-
-    private void writeOnce() throws IOException {
-        data.clear();
-        file.write(data, position);
-        file.force(false);
-        position = (position + bytes) % (FILE_BYTES - bytes);
+        file.append(bytes);
     }
 }

@@ -18,12 +18,14 @@ public final class FloorFile implements Closeable {
     private final FileChannel file;
     private final Optional<MappedByteBuffer> mapping;
     private final ByteBuffer data;
+    private final int bytes;
     private int position;
 
     /** With {@code mapped}, it stores into a mapping and calls {@code msync}; else write and {@code fdatasync}. */
-    public FloorFile(Path path, int bytes, boolean mapped) throws IOException {
+    public FloorFile(Path path, int bytes, int longestAppend, boolean mapped) throws IOException {
+        this.bytes = bytes;
         file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        data = ByteBuffer.allocateDirect(bytes);
+        data = ByteBuffer.allocateDirect(Math.max(PAGE, longestAppend));
         // Page by page: the page cache then holds it in small pieces, and a force writes only what was touched.
         for (long at = 0; at < bytes; at += PAGE) {
             file.write(data.clear().limit(PAGE), at);
@@ -34,7 +36,7 @@ public final class FloorFile implements Closeable {
 
     /** Returns when so many more bytes are on the disk. */
     public void append(int length) throws IOException {
-        if (length > data.capacity() - position) {
+        if (length > bytes - position) {
             position = 0;
         }
         if (mapping.isPresent()) {

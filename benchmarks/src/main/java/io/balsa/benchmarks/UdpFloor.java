@@ -1,9 +1,6 @@
 package io.balsa.benchmarks;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.concurrent.TimeUnit;
 
@@ -26,44 +23,21 @@ public class UdpFloor {
     @Param({"64", "1024"})
     public int bytes;
 
-    private DatagramChannel here;
-    private DatagramChannel there;
-    private ByteBuffer data;
+    private FloorWire wire;
 
     @Setup
     public void open() throws IOException {
-        here = bound();
-        there = bound();
-        here.connect(there.getLocalAddress());
-        there.connect(here.getLocalAddress());
-        data = ByteBuffer.allocateDirect(bytes);
-    }
-
-    private static DatagramChannel bound() throws IOException {
-        final DatagramChannel channel = DatagramChannel.open();
-        channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        channel.configureBlocking(false);
-        return channel;
+        wire = new FloorWire(bytes);
     }
 
     @TearDown
-    public void close() throws IOException {
-        here.close();
-        there.close();
+    public void close() {
+        wire.close();
     }
 
     @Benchmark
     @Call("DatagramChannel.write and read")
     public void thereAndBack() throws IOException {
-        carry(here, there);
-        carry(there, here);
-    }
-
-    private void carry(DatagramChannel from, DatagramChannel to) throws IOException {
-        data.clear();
-        from.write(data);
-        do {
-            data.clear();
-        } while (to.read(data) <= 0);
+        wire.roundTrip();
     }
 }

@@ -7,18 +7,25 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
-/**
- * Runs a closed loop of a call that blocks: each of {@code width} virtual threads repeats it.
- *
- * @param commands written in turn; their number is a power of two
- */
-record BlockingCallers(Consumer<Command> write, List<Command> commands, int width) implements Load {
+/** Runs a closed loop of a call that blocks: each of {@code width} virtual threads repeats it. */
+record BlockingCallers(int width, Call call) implements Load {
     private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Makes one call, and throws if it fails. Callers, and the calls of each, are numbered from 0. */
+    interface Call {
+        void make(int caller, int number);
+    }
+
+    /** Runs one caller on this thread, for a call that is too short to bear a virtual thread's scheduling. */
+    static Histogram onThisThread(Runnable call, long ns) {
+        final Histogram latencies = new Histogram(LONGEST_NS, 3);
+        new BlockingCallers(1, (caller, number) -> call.run()).repeat(0, System.nanoTime() + ns, latencies);
+        return latencies;
+    }
 
     @Override
     public Histogram run(long ns) throws InterruptedException, ExecutionException {
@@ -26,9 +33,9 @@ record BlockingCallers(Consumer<Command> write, List<Command> commands, int widt
         final long untilNs = System.nanoTime() + ns;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             final List<Future<?>> callers = new ArrayList<>();
-            for (int caller = 0; caller < width; caller++) {
-                final int first = caller;
-                callers.add(threads.submit(() -> repeat(first, untilNs, latencies)));
+            for (int i = 0; i < width; i++) {
+                final int caller = i;
+                callers.add(threads.submit(() -> repeat(caller, untilNs, latencies)));
             }
             for (Future<?> caller : callers) {
                 caller.get();
@@ -37,12 +44,12 @@ record BlockingCallers(Consumer<Command> write, List<Command> commands, int widt
         return latencies;
     }
 
-    private void repeat(int first, long untilNs, Histogram latencies) {
-        int next = first;
+    private void repeat(int caller, long untilNs, Histogram latencies) {
+        int number = 0;
         long now = System.nanoTime();
         do {
             final long startNs = now;
-            write.accept(commands.get(next++ & (commands.size() - 1)));
+            call.make(caller, number++);
             now = System.nanoTime();
             latencies.recordValue(Math.min(now - startNs, LONGEST_NS));
         } while (now - untilNs < 0);

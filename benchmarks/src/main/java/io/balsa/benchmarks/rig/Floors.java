@@ -2,10 +2,6 @@ package io.balsa.benchmarks.rig;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.benchmarks.FloorFile;
+import io.balsa.benchmarks.FloorWire;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 
@@ -33,7 +30,7 @@ final class Floors {
         throws IOException, InterruptedException, ExecutionException {
         final Histogram all = new Histogram(LONGEST_NS, 3);
         try (Disks files = new Disks(dir, mapped)) {
-            files.onEach(file -> appends(file, length, warmNs, measureNs)).forEach(all::add);
+            files.onEach(file -> repeat(() -> file.append(length), warmNs, measureNs)).forEach(all::add);
         }
         return all;
     }
@@ -48,7 +45,7 @@ final class Floors {
 
         Disks(Path dir, boolean mapped) throws IOException {
             for (int id = 0; id < Subject.NODES; id++) {
-                files.add(new FloorFile(dir.resolve("floor" + id), FILE_BYTES, mapped));
+                files.add(new FloorFile(dir.resolve("floor" + id), FILE_BYTES, FILE_BYTES, mapped));
             }
         }
 
@@ -76,7 +73,7 @@ final class Floors {
 
     /** Forces all operations that are due as one batch, and adds a round trip, again and again. */
     private static Timeline batches(FloorFile file, int length, Timeline timeline) throws IOException {
-        try (Wire wire = new Wire(length)) {
+        try (FloorWire wire = new FloorWire(length)) {
             for (int done = 0; done < timeline.count();) {
                 final long now = System.nanoTime();
                 int due = done;
@@ -97,12 +94,23 @@ final class Floors {
         return timeline;
     }
 
-    private static Histogram appends(FloorFile file, int length, long warmNs, long measureNs) throws IOException {
+    /** Times datagrams of {@code length} bytes there and back. */
+    static Histogram udp(int length, long warmNs, long measureNs) throws IOException {
+        try (FloorWire wire = new FloorWire(length)) {
+            return repeat(wire::roundTrip, warmNs, measureNs);
+        }
+    }
+
+    private interface Operation {
+        void run() throws IOException;
+    }
+
+    private static Histogram repeat(Operation operation, long warmNs, long measureNs) throws IOException {
         final Histogram latencies = new Histogram(LONGEST_NS, 3);
         final long fromNs = System.nanoTime() + warmNs;
         final long toNs = fromNs + measureNs;
         for (long now = System.nanoTime(); now - toNs < 0;) {
-            file.append(length);
+            operation.run();
             final long end = System.nanoTime();
             if (end - fromNs >= 0) {
                 latencies.recordValue(end - now);
@@ -110,60 +118,5 @@ final class Floors {
             now = end;
         }
         return latencies;
-    }
-
-    /** {@code length} bytes there and back between two sockets that one spinning thread serves. */
-    static Histogram udp(int length, long warmNs, long measureNs) throws IOException {
-        final Histogram latencies = new Histogram(LONGEST_NS, 3);
-        try (Wire wire = new Wire(length)) {
-            final long fromNs = System.nanoTime() + warmNs;
-            final long toNs = fromNs + measureNs;
-            for (long now = System.nanoTime(); now - toNs < 0;) {
-                wire.roundTrip();
-                final long end = System.nanoTime();
-                if (end - fromNs >= 0) {
-                    latencies.recordValue(end - now);
-                }
-                now = end;
-            }
-        }
-        return latencies;
-    }
-
-    /** Joins two sockets on loopback. */
-    private static final class Wire implements Closeable {
-        private final DatagramChannel here = bound();
-        private final DatagramChannel there = bound();
-        private final ByteBuffer data;
-
-        Wire(int length) throws IOException {
-            here.connect(there.getLocalAddress());
-            there.connect(here.getLocalAddress());
-            data = ByteBuffer.allocateDirect(length);
-        }
-
-        void roundTrip() throws IOException {
-            carry(here, there, data);
-            carry(there, here, data);
-        }
-
-        @Override
-        public void close() {
-            CloseHelper.closeAll(here, there);
-        }
-    }
-
-    private static DatagramChannel bound() throws IOException {
-        final DatagramChannel channel = DatagramChannel.open();
-        channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        channel.configureBlocking(false);
-        return channel;
-    }
-
-    private static void carry(DatagramChannel from, DatagramChannel to, ByteBuffer data) throws IOException {
-        from.write(data.clear());
-        while (to.read(data.clear()) <= 0) {
-            Thread.onSpinWait();
-        }
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.benchmarks.Group;
 import io.balsa.harness.report.Chart;
@@ -18,7 +17,6 @@ import io.balsa.harness.report.Spread;
 import io.balsa.harness.report.Table;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -76,7 +74,7 @@ final class Growth {
         Files.writeString(Path.of(args[0]), growth.picture());
     }
 
-    private void measure() throws InterruptedException {
+    private void measure() throws Exception {
         try (Group group = new Group(MEMBERS)) {
             load(group.awaitLeader(), FILLING_THREADS, BYTES, WARM_NS);
             load(group.awaitLeader(), 1, BYTES, WARM_NS);
@@ -104,7 +102,7 @@ final class Growth {
         }
     }
 
-    private void step(Grows grows, int amount, Group group, int threads, int bytes) throws InterruptedException {
+    private void step(Grows grows, int amount, Group group, int threads, int bytes) throws Exception {
         final RaftNode<Void> leader = group.awaitLeader();
         load(leader, threads, bytes, SETTLE_NS);
         final Histogram took = load(leader, threads, bytes, MEASURE_NS);
@@ -115,38 +113,21 @@ final class Growth {
             took.getValueAtPercentile(50) / 1_000);
     }
 
-    private static void fill(RaftNode<Void> leader, int entries) throws InterruptedException {
+    private static void fill(RaftNode<Void> leader, int entries) throws Exception {
         while (leader.status().lastIndex() < entries) {
             load(leader, FILLING_THREADS, BYTES, SETTLE_NS);
         }
     }
 
-    /** So many threads commit one command after the other. */
-    private static Histogram load(RaftNode<Void> leader, int threads, int bytes, long ns) throws InterruptedException {
-        final Histogram took = new ConcurrentHistogram(TIMEOUT.toNanos() * 2, 3);
-        final AtomicReference<Outcome<Void>> failed = new AtomicReference<>();
-        final long endNs = System.nanoTime() + ns;
-        final List<Thread> callers = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
-            callers.add(Thread.ofVirtual().start(() -> {
-                final UnsafeBuffer command = new UnsafeBuffer(new byte[bytes]);
-                for (long sentNs = System.nanoTime(); sentNs - endNs < 0; sentNs = System.nanoTime()) {
-                    final Outcome<Void> outcome = leader.propose(command, 0, bytes, TIMEOUT);
-                    if (!(outcome instanceof Outcome.Committed<Void>)) {
-                        failed.set(outcome);
-                        return;
-                    }
-                    took.recordValue(System.nanoTime() - sentNs);
-                }
-            }));
-        }
-        for (final Thread caller : callers) {
-            caller.join();
-        }
-        if (failed.get() != null) {
-            throw new IllegalStateException("a command was not committed: " + failed.get());
-        }
-        return took;
+    /** Lets so many threads commit one command after the other. */
+    private static Histogram load(RaftNode<Void> leader, int threads, int bytes, long ns) throws Exception {
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[bytes]);
+        return new BlockingCallers(threads, (caller, number) -> {
+            final Outcome<Void> outcome = leader.propose(command, 0, bytes, TIMEOUT);
+            if (!(outcome instanceof Outcome.Committed<Void>)) {
+                throw new IllegalStateException("a command was not committed: " + outcome);
+            }
+        }).run(ns);
     }
 
     private void print() {

@@ -116,15 +116,11 @@ final class LeaseReads {
     }
 
     private static Histogram read(RaftNode<Void> node, Reading reading) {
-        final Histogram took = new Histogram(2 * TIMEOUT.toNanos(), 3);
-        final long endNs = System.nanoTime() + MEASURE_NS;
-        for (long askedNs = System.nanoTime(); askedNs - endNs < 0; askedNs = System.nanoTime()) {
+        return BlockingCallers.onThisThread(() -> {
             final LookOutcome<Integer> outcome = node.look(() -> 1, reading, TIMEOUT);
-            took.recordValue(System.nanoTime() - askedNs);
             if (!(outcome instanceof LookOutcome.Seen)) {
                 throw new IllegalStateException("a read was not answered: " + outcome);
             }
-        }
-        return took;
+        }, MEASURE_NS);
     }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -152,7 +151,8 @@ final class Measure {
     private static IntFunction<Load> closedWrites(Subject subject, Caller caller, Command[] commands) {
         final Caller.Operation write = caller.writes(commands);
         return width -> subject.blockingWrite()
-            .<Load>map(blocking -> new BlockingCallers(blocking, List.of(commands), width))
+            .<Load>map(blocking -> new BlockingCallers(width,
+                (thread, number) -> blocking.accept(commands[(thread + number) & (commands.length - 1)])))
             .orElse(ns -> caller.closedLoop(write, width, ns));
     }
 

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.benchmarks.Group;
 import io.balsa.harness.report.Spread;
@@ -17,7 +16,6 @@ import io.balsa.harness.report.Table;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -71,7 +69,7 @@ final class ReadPlaces {
     }
 
     /** Argument: how often to measure each. */
-    public static void main(String[] args) throws InterruptedException {
+    public static void main(String[] args) throws Exception {
         if (args.length != 1) {
             System.err.println("reads: needs how often to measure");
             System.exit(2);
@@ -101,33 +99,16 @@ final class ReadPlaces {
             .print(System.out, found.keySet());
     }
 
-    private static Figures load(Group group, Place place, int callerCount, long ns) throws InterruptedException {
+    private static Figures load(Group group, Place place, int callerCount, long ns) throws Exception {
         final RaftNode<Void> leader = group.awaitLeader();
         final List<RaftNode<Void>> nodes = place.nodes(group.nodes(), leader);
-        final Histogram took = new ConcurrentHistogram(TIMEOUT.toNanos() * 2, 3);
-        final AtomicReference<ReadOutcome> failed = new AtomicReference<>();
         final long cpuBeforeNs = cpuNs(leader);
-        final long endNs = System.nanoTime() + ns;
-        final List<Thread> callers = new ArrayList<>();
-        for (int i = 0; i < callerCount; i++) {
-            final RaftNode<Void> node = nodes.get(i % nodes.size());
-            callers.add(Thread.ofVirtual().start(() -> {
-                for (long askedNs = System.nanoTime(); askedNs - endNs < 0; askedNs = System.nanoTime()) {
-                    final ReadOutcome outcome = node.awaitReadable(place.reading(), TIMEOUT);
-                    if (!(outcome instanceof ReadOutcome.Readable)) {
-                        failed.set(outcome);
-                        return;
-                    }
-                    took.recordValue(System.nanoTime() - askedNs);
-                }
-            }));
-        }
-        for (final Thread caller : callers) {
-            caller.join();
-        }
-        if (failed.get() != null) {
-            throw new IllegalStateException("a read was not answered: " + failed.get());
-        }
+        final Histogram took = new BlockingCallers(callerCount, (caller, number) -> {
+            final ReadOutcome outcome = nodes.get(caller % nodes.size()).awaitReadable(place.reading(), TIMEOUT);
+            if (!(outcome instanceof ReadOutcome.Readable)) {
+                throw new IllegalStateException("a read was not answered: " + outcome);
+            }
+        }).run(ns);
         return new Figures(took.getValueAtPercentile(50) / 1e3, took.getTotalCount() / (ns / 1e9),
             (cpuNs(leader) - cpuBeforeNs) / 1e3 / took.getTotalCount());
     }

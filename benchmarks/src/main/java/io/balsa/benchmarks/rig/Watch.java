@@ -106,7 +106,7 @@ final class Watch {
     }
 
     private Void forces(Path probe) throws IOException {
-        try (FloorFile file = new FloorFile(probe, PROBE_FILE_BYTES, false)) {
+        try (FloorFile file = new FloorFile(probe, PROBE_FILE_BYTES, PROBE_BYTES, false)) {
             while (!stopped) {
                 LockSupport.parkNanos(POLL_NS);
                 final long before = System.nanoTime();
