@@ -1,7 +1,6 @@
 package io.balsa.benchmarks;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.util.concurrent.TimeUnit;
 
 import org.openjdk.jmh.annotations.Benchmark;

@@ -127,7 +127,8 @@ final class Overload implements AutoCloseable {
                     figures = overload.offer(times, Collections.max(closedLoops));
                     found.computeIfAbsent(times, any -> new ArrayList<>()).add(figures);
                     final String line = TABLE.line(new Row(way, hasKeys, closedLoops, times, List.of(figures)));
-                    System.err.println("load " + load + " of " + loads + ": " + line.replaceAll("\\*\\*| \\(.*?\\)", ""));
+                    System.err
+                        .println("load " + load + " of " + loads + ": " + line.replaceAll("\\*\\*| \\(.*?\\)", ""));
                 } while (load < loads && Double.isFinite(figures.recoverySeconds()));
             }
         }
