@@ -126,9 +126,9 @@ final class Overload implements AutoCloseable {
                     final double times = SlowGroup.pick(plan.times, load++);
                     figures = overload.offer(times, Collections.max(closedLoops));
                     found.computeIfAbsent(times, any -> new ArrayList<>()).add(figures);
-                    final String line = TABLE.line(new Row(way, hasKeys, closedLoops, times, List.of(figures)));
-                    System.err
-                        .println("load " + load + " of " + loads + ": " + line.replaceAll("\\*\\*| \\(.*?\\)", ""));
+                    System.err.println("load " + load + " of " + loads + ": " + TABLE
+                        .line(new Row(way, hasKeys, closedLoops, times, List.of(figures)))
+                        .replaceAll("\\*\\*| \\(.*?\\)", ""));
                 } while (load < loads && Double.isFinite(figures.recoverySeconds()));
             }
         }

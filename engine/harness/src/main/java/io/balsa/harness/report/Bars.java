@@ -6,8 +6,8 @@ import java.util.Locale;
 /** Draws a bar for each median, with a line from the least to the greatest repeat and a red mark at the goal. */
 public final class Bars {
     private static final int WIDTH = 760;
-    private static final int LEFT = 200;
-    private static final int RIGHT = 60;
+    private static final int LEFT = 240;
+    private static final int RIGHT = 20;
     private static final int ROW = 26;
     private static final int THICKNESS = 16;
 
@@ -31,7 +31,7 @@ public final class Bars {
             svg.text(8, y + 13, "start", bar.name());
             svg.box(LEFT, y, bar.spread().median() * scale, THICKNESS, bar.system().rgb());
             svg.line(LEFT + bar.spread().least() * scale, y + THICKNESS / 2.0, end, y + THICKNESS / 2.0, "black");
-            svg.text(end + 6, y + 13, "start", String.format(Locale.ROOT, "%.0f", bar.spread().median()));
+            svg.text(LEFT - 6, y + 13, "end", String.format(Locale.ROOT, "%.0f", bar.spread().median()));
             if (bar.goal() > 0) {
                 svg.box(LEFT + bar.goal() * scale - 1, y - 2, 2, THICKNESS + 4, "red");
             }

@@ -49,7 +49,7 @@ final class PicturesTest {
     void aGoalBeyondAllBarsSetsTheScale() throws Exception {
         final String bars = Bars.draw("words", List.of(new Bars.Bar("a", SystemColour.BALSA, Spread.of(50), 100)));
         assertEquals(List.of("100%", "250.0", "2.0"), attributes(bars, "rect", "width"));
-        assertEquals(List.of("", "200.0", "699.0"), attributes(bars, "rect", "x"));
+        assertEquals(List.of("", "240.0", "739.0"), attributes(bars, "rect", "x"));
     }
 
     private static List<String> attributes(String svg, String tag, String name) throws Exception {
