@@ -67,6 +67,15 @@ public final class Child implements AutoCloseable {
         process.toHandle().destroy();
     }
 
+    /** Sends SIGTERM, and SIGKILL after the timeout. Returns the exit status. */
+    public int stop(Duration timeout) throws InterruptedException {
+        terminate();
+        if (!endsWithin(timeout)) {
+            kill();
+        }
+        return status();
+    }
+
     /** Sends SIGKILL to the process alone, and waits for its end. What it has written can still be read. */
     public void kill() {
         process.toHandle().destroyForcibly();

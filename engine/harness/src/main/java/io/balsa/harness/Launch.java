@@ -53,6 +53,11 @@ public final class Launch {
         return environment(variables -> variables.put(name, value.toString()));
     }
 
+    /** Sets several variables of the environment. */
+    public Launch variables(Map<String, String> values) {
+        return environment(variables -> variables.putAll(values));
+    }
+
     /** Edits the environment, which begins as a copy of this process's. */
     public Launch environment(Consumer<Map<String, String>> edit) {
         edit.accept(builder.environment());

@@ -51,6 +51,16 @@ class ChildTest {
     }
 
     @Test
+    void aStopKillsOnlyWhatIgnoresSigterm() throws Exception {
+        try (Child willing = Launch.of("cat").start();
+             Child deaf = Launch.of("sh", "-c", "trap '' TERM; echo deaf; exec cat").start()) {
+            assertEquals(TERMINATED, willing.stop(Duration.ofSeconds(50)));
+            assertEquals("deaf", deaf.output().readLine());
+            assertEquals(KILLED, deaf.stop(Duration.ofMillis(10)));
+        }
+    }
+
+    @Test
     void closingKillsTheDescendants(@TempDir Path dir) throws Exception {
         Launch.of("mkfifo", "pipe").in(dir).run().expect(0);
         try (Child reader = Launch.of("cat", "pipe").in(dir).start()) {
