@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.NodeBuffers;
@@ -24,13 +26,13 @@ class ClusterConsoleIT {
     private final int port = FreePorts.neighbours(3);
     @TempDir
     private Path dir;
-    private volatile Process cluster;
+    private volatile Child cluster;
 
     @AfterEach
     void stop() throws InterruptedException {
         if (cluster != null) {
-            cluster.destroy();
-            cluster.waitFor();
+            cluster.terminate();
+            cluster.awaitExit();
         }
         NodeBuffers.remove(port + 1, 1);
     }
@@ -38,7 +40,7 @@ class ClusterConsoleIT {
     @Test
     void routineStaysInTheFileAndADeathIsShown() throws Exception {
         start();
-        final List<String> out = cluster.inputReader(StandardCharsets.UTF_8).lines().limit(2).toList();
+        final List<String> out = cluster.output().lines().limit(2).toList();
         assertTrue(out.getLast().startsWith("ready leader=0 term="), out::toString);
         ProcessHandle.of(Long.parseLong(out.getFirst().split(" ")[3])).orElseThrow().destroyForcibly();
 
@@ -60,15 +62,13 @@ class ClusterConsoleIT {
     }
 
     private void start(String... options) throws IOException {
-        final ProcessBuilder command = new ProcessBuilder("bin/balsa", "cluster", "--dir", dir.resolve("c").toString(),
-            "--nodes", "1", "--port", "" + port, "--raft-port", "" + (port + 1));
-        command.command().addAll(List.of(options));
-        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        cluster = command.redirectError(dir.resolve("console").toFile()).start();
+        cluster = Launch.of("bin/balsa", "cluster", "--dir", dir.resolve("c"), "--nodes", 1, "--port", port,
+            "--raft-port", port + 1).with(List.of(options)).variable("JAVA_HOME", Jvm.HOME)
+            .errorsTo(dir.resolve("console")).start();
     }
 
     private String consoleAtTheEnd() throws IOException, InterruptedException {
-        assertEquals(ExitStatus.FAILED, cluster.waitFor());
+        assertEquals(ExitStatus.FAILED, cluster.awaitExit());
         return Files.readString(dir.resolve("console"));
     }
 }

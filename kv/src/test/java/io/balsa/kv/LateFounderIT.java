@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -28,34 +29,28 @@ class LateFounderIT {
     @Test
     void readyWaitsUntilAllCommandsWork() throws Exception {
         final int port = FreePorts.neighbours(33);
-        final ProcessBuilder command = new ProcessBuilder("bin/balsa", "cluster", "--dir", dir.resolve("c").toString(),
-            "--port", "" + port, "--raft-port", "" + (port + 3)).redirectError(dir.resolve("messages").toFile());
-        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        final Process cluster = command.start();
-        try (BufferedReader out = cluster.inputReader(StandardCharsets.UTF_8)) {
+        final Child cluster = Launch.of("bin/balsa", "cluster", "--dir", dir.resolve("c"), "--port", port,
+            "--raft-port", port + 3).variable("JAVA_HOME", Jvm.HOME).errorsTo(dir.resolve("messages")).start();
+        try (BufferedReader out = cluster.output()) {
             out.readLine();
             out.readLine();
-            final String third = out.readLine().split(" ")[3];
-            signal("STOP", third);
+            final long third = Long.parseLong(out.readLine().split(" ")[3]);
+            Child.signal("STOP", third);
             try (KvClient client = KvClient.connect(List.of("127.0.0.1:" + port), Duration.ofSeconds(60))) {
                 for (int i = 1; i <= 1_000; i++) {
                     assertEquals(i, client.increment(new byte[] {'n'}, 1));
                 }
                 assertFalse(out.ready(), "two nodes serve, but without most commands");
             } finally {
-                signal("CONT", third);
+                Child.signal("CONT", third);
             }
             assertTrue(out.lines().anyMatch(line -> line.startsWith("ready ")));
             try (RespSocket client = new RespSocket(port)) {
                 assertEquals("+OK", client.ask("SET", "lock", "me", "EX", "60"));
             }
         } finally {
-            cluster.destroy();
-            cluster.waitFor();
+            cluster.terminate();
+            cluster.awaitExit();
         }
-    }
-
-    private static void signal(String name, String pid) throws IOException, InterruptedException {
-        assertEquals(0, new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().waitFor());
     }
 }

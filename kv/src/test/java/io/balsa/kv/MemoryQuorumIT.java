@@ -55,9 +55,9 @@ final class MemoryQuorumIT {
                 cluster.awaitCaughtUp(leader, PATIENCE);
             }
         }
-        assertTrue(Files.readString(dir.resolve("node-0.txt")).contains("ended without a clean stop")
-            || Files.readString(dir.resolve("node-1.txt")).contains("ended without a clean stop")
-            || Files.readString(dir.resolve("node-2.txt")).contains("ended without a clean stop"));
+        assertTrue(Files.readString(dir.resolve("node-0.log")).contains("ended without a clean stop")
+            || Files.readString(dir.resolve("node-1.log")).contains("ended without a clean stop")
+            || Files.readString(dir.resolve("node-2.log")).contains("ended without a clean stop"));
     }
 
     @Test

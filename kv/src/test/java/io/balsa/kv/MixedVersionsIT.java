@@ -25,6 +25,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Exit;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.MmapStorage;
@@ -68,13 +71,11 @@ class MixedVersionsIT {
 
     private void buildTheFormerVersion(String commit) throws IOException, InterruptedException {
         final Path built = Path.of(System.getProperty("balsa.versions", "target"), commit).toAbsolutePath();
-        final ProcessBuilder build =
-            new ProcessBuilder("../.ci/formats/build-version", commit, built.toString()).inheritIO();
-        build.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        build.environment().put("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", ""));
-        final int status = build.start().waitFor();
-        assumeTrue(status != NO_HISTORY, "this checkout lacks commit " + commit + "; 'git fetch --unshallow' gets it");
-        assertEquals(0, status, "see above");
+        final Exit build = Launch.of("../.ci/formats/build-version", commit, built).variable("JAVA_HOME", Jvm.HOME)
+            .variable("JDK_JAVA_OPTIONS", System.getProperty("outer.trust", "")).run();
+        assumeTrue(build.status() != NO_HISTORY,
+            "this checkout lacks commit " + commit + "; 'git fetch --unshallow' gets it");
+        build.expect(0);
         try (Stream<Path> jars = Files.list(built.resolve("source/kv/target"))) {
             former = jars.filter(jar -> jar.toString().endsWith("-all.jar")).findFirst().orElseThrow();
         }
@@ -370,18 +371,18 @@ class MixedVersionsIT {
     }
 
     private void handOver(int wanted) throws Exception {
-        final ProcessCluster.Ended moved = cluster.run("leader", "move", "" + wanted, "--cluster", respAddresses());
+        final Exit moved = cluster.run("leader", "move", "" + wanted, "--cluster", respAddresses());
         assertEquals(ExitStatus.OK, moved.status(), moved::output);
     }
 
     private void assertNoUpgrade(String reason) throws Exception {
-        final ProcessCluster.Ended refused = cluster.run("member", "upgrade", "--cluster", respAddresses());
+        final Exit refused = cluster.run("member", "upgrade", "--cluster", respAddresses());
         assertTrue(refused.status() == ExitStatus.USAGE && refused.output().contains(reason)
             && refused.output().lines().count() == 1, refused.toString());
     }
 
     private void upgrade() throws Exception {
-        final ProcessCluster.Ended done = cluster.run("member", "upgrade", "--cluster", respAddresses());
+        final Exit done = cluster.run("member", "upgrade", "--cluster", respAddresses());
         assertTrue(done.status() == ExitStatus.OK && done.output().endsWith("level " + Levels.newest() + "\n"),
             done.toString());
         cluster.awaitNewestLevel(PATIENCE);
@@ -398,7 +399,7 @@ class MixedVersionsIT {
 
     private void assertServesAgain(int node) throws Exception {
         for (final String part : List.of("log", "snapshot")) {
-            final ProcessCluster.Ended verified = cluster.run(part, "verify", cluster.nodeDir(node).toString());
+            final Exit verified = cluster.run(part, "verify", cluster.nodeDir(node).toString());
             assertEquals(ExitStatus.OK, verified.status(), verified::output);
         }
         cluster.runsTodays(node);

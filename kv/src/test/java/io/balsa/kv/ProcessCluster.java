@@ -1,7 +1,6 @@
 package io.balsa.kv;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,6 +20,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.harness.Children;
+import io.balsa.harness.Exit;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
@@ -31,17 +34,10 @@ import io.balsa.raft.testkit.NodeBuffers;
 final class ProcessCluster implements AutoCloseable {
     private static final Pattern TERM = Pattern.compile("\"term\":(\\d+)");
     private static final int RAFT_PORT_STEP = 2;
+    private static final List<String> SHORT_LIVED = List.of(Jvm.QUICK_START, "-XX:+UseSerialGC");
 
     /** A node that says it leads, and the term it says so for. */
     record Leader(int node, long term) {
-    }
-
-    /**
-     * A command that has ended.
-     *
-     * @param output what it wrote to stdout and stderr
-     */
-    record Ended(int status, String output) {
     }
 
     private final Path dir;
@@ -51,8 +47,10 @@ final class ProcessCluster implements AutoCloseable {
     private int founders;
     private boolean launched;
     private int heapMiB = 256;
-    private List<String> jvmOptions = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-    private final Process[] processes;
+    private List<String> jvmOptions = SHORT_LIVED;
+    private final int size;
+    private final Children processes;
+    private final Poll poll = new Poll(Duration.ofMillis(10), this::allMessages);
     private final List<String> options;
     private final Map<Integer, Path> elsewhere = new HashMap<>();
     private final Map<Integer, Path> otherJars = new HashMap<>();
@@ -63,7 +61,8 @@ final class ProcessCluster implements AutoCloseable {
     ProcessCluster(int nodes, Path dir, String... options) throws IOException {
         this.dir = dir;
         this.options = List.of(options);
-        this.processes = new Process[nodes];
+        this.size = nodes;
+        this.processes = new Children(dir);
         this.founders = nodes;
         this.jar = packagedJar();
         final int firstPort = FreePorts.neighbours(nodes * (RAFT_PORT_STEP + 1));
@@ -72,7 +71,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     int size() {
-        return processes.length;
+        return size;
     }
 
     int respPort(int node) {
@@ -167,47 +166,36 @@ final class ProcessCluster implements AutoCloseable {
     private void launch(int node, List<String> arguments) throws IOException {
         final List<String> forJvm = new ArrayList<>(List.of("-Xmx" + heapMiB + "m"));
         hosts.ifPresent(file -> forJvm.add("-Djdk.net.hosts.file=" + file));
-        final List<String> command = new ArrayList<>(List.of(launched ? "bin/balsa" : java()));
-        final ProcessBuilder builder = new ProcessBuilder();
-        if (launched) {
-            builder.environment().put("BALSA_JAVA", java());
-            builder.environment().merge("BALSA_OPTS", String.join(" ", forJvm), (given, own) -> given + " " + own);
-        } else {
-            command.addAll(forJvm);
-            command.addAll(jvmOptions);
-            command.addAll(List.of("-jar", otherJars.getOrDefault(node, jar).toString()));
-        }
-        command.addAll(List.of("node", "--id", Integer.toString(node), "--resp-port", Integer.toString(respPort(node)),
-            "--dir", nodeDir(node).toString(), "--stop-with-parent"));
-        command.addAll(options);
-        command.addAll(arguments);
-        final int bind = command.indexOf("--bind");
-        boundPorts.add(Endpoint.parse(bind < 0 ? raftAddresses().get(node) : command.get(bind + 1)).port());
-        processes[node] = builder.command(command).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(messages(node).toFile())).start();
+        final Launch launch = launched
+            ? Launch.of("bin/balsa").variable("BALSA_JAVA", Jvm.JAVA).environment(variables -> variables
+                .merge("BALSA_OPTS", String.join(" ", forJvm), (given, own) -> given + " " + own))
+            : Launch.of(Jvm.JAVA).with(forJvm).with(jvmOptions).with("-jar", otherJars.getOrDefault(node, jar));
+        launch.with("node", "--id", node, "--resp-port", respPort(node), "--dir", nodeDir(node), "--stop-with-parent")
+            .with(options).with(arguments);
+        final List<String> words = launch.words();
+        final int bind = words.indexOf("--bind");
+        boundPorts.add(Endpoint.parse(bind < 0 ? raftAddresses().get(node) : words.get(bind + 1)).port());
+        processes.start(name(node), launch);
     }
 
     /** {@code kill -9}: no hook runs, nothing is flushed. Returns when the process is gone. */
-    void kill(int node) throws InterruptedException {
-        processes[node].destroyForcibly().waitFor();
+    void kill(int node) {
+        processes.get(name(node)).kill();
     }
 
     /** Sends SIGTERM, and returns when the process is gone. */
     void stop(int node) throws InterruptedException {
-        processes[node].toHandle().destroy(); // Process.destroy would close its standard input as well
-        processes[node].waitFor();
+        processes.get(name(node)).terminate();
+        awaitExit(node);
     }
 
     /** Sends a signal such as STOP or CONT. */
-    void signal(int node, String name) throws IOException, InterruptedException {
-        final String command = "kill -" + name + " " + processes[node].pid();
-        if (new ProcessBuilder("sh", "-c", command).start().waitFor() != 0) {
-            throw new IOException("'" + command + "' failed");
-        }
+    void signal(int node, String signal) throws IOException, InterruptedException {
+        processes.get(name(node)).signal(signal);
     }
 
     /** Waits until all founders know the level at which they hand over, serve reads and take new members. */
-    void awaitNewestLevel(Duration timeout) throws IOException {
+    void awaitNewestLevel(Duration timeout) {
         for (int node = 0; node < founders; node++) {
             awaitNumber(node, "level", Levels.newest(), timeout);
         }
@@ -215,17 +203,12 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Waits until a node has ended by itself. @return its exit status */
     int awaitExit(int node) throws InterruptedException {
-        return processes[node].waitFor();
+        return processes.get(name(node)).awaitExit();
     }
 
     /** Runs a command of today's version to its end. */
-    Ended run(String... arguments) throws IOException, InterruptedException {
-        final List<String> command = new ArrayList<>(List.of(java(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-jar", jar.toString()));
-        command.addAll(List.of(arguments));
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ended(process.waitFor(), output);
+    Exit run(String... arguments) throws IOException, InterruptedException {
+        return Launch.of(Jvm.JAVA).with(SHORT_LIVED).with("-jar", jar).with(List.of(arguments)).run();
     }
 
     /** Asks every node; of several that say they lead, the one with the highest term is right. */
@@ -244,52 +227,30 @@ final class ProcessCluster implements AutoCloseable {
         return found;
     }
 
-    Leader awaitLeader(Duration timeout) throws IOException {
-        final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (System.nanoTime() - deadlineNs < 0) {
-            final Optional<Leader> leader = leader();
-            if (leader.isPresent()) {
-                return leader.get();
-            }
-            LockSupport.parkNanos(10_000_000);
-        }
-        throw new AssertionError("no leader within " + timeout + "; the nodes said:\n" + allMessages());
+    Leader awaitLeader(Duration timeout) {
+        return poll.first(this::leader, timeout, "no leader");
     }
 
     /**
      * Waits until a node has applied all that the leader had committed when this was called: until then the group would
      * not survive another death.
      */
-    void awaitCaughtUp(int node, Duration timeout) throws IOException {
+    void awaitCaughtUp(int node, Duration timeout) {
         final long goal = awaitNumber(awaitLeader(timeout).node(), "commitIndex", 1, timeout);
         awaitNumber(node, "appliedIndex", goal, timeout);
     }
 
     /** Waits until a number in a node's status is as large. @return what it is then */
-    long awaitNumber(int node, String field, long atLeast, Duration timeout) throws IOException {
+    long awaitNumber(int node, String field, long atLeast, Duration timeout) {
         final Pattern pattern = Pattern.compile("\"" + field + "\":(\\d+)");
-        final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (System.nanoTime() - deadlineNs < 0) {
-            final Matcher number = pattern.matcher(status(node).orElse(""));
-            if (number.find() && Long.parseLong(number.group(1)) >= atLeast) {
-                return Long.parseLong(number.group(1));
-            }
-            LockSupport.parkNanos(10_000_000);
-        }
-        throw new AssertionError("node " + node + " did not come to " + field + " " + atLeast + " within " + timeout
-            + "; the nodes said:\n" + allMessages());
+        return poll.first(() -> status(node).map(pattern::matcher).filter(Matcher::find)
+            .map(number -> Long.parseLong(number.group(1))).filter(number -> number >= atLeast), timeout,
+            "node " + node + " did not come to " + field + " " + atLeast);
     }
 
     /** Waits until a node's status contains a text. */
-    void awaitText(int node, String text, Duration timeout) throws IOException {
-        final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (!status(node).orElse("").contains(text)) {
-            if (System.nanoTime() - deadlineNs >= 0) {
-                throw new AssertionError("node " + node + " did not say " + text + " within " + timeout
-                    + "; the nodes said:\n" + allMessages());
-            }
-            LockSupport.parkNanos(10_000_000);
-        }
+    void awaitText(int node, String text, Duration timeout) {
+        poll.until(() -> status(node).orElse("").contains(text), timeout, "node " + node + " did not say " + text);
     }
 
     /** What a node says of itself, in JSON; empty when it cannot be asked. */
@@ -302,44 +263,23 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** All that the nodes wrote, and what their threads do now, for a failed assertion. */
-    String allMessages() throws IOException {
-        final StringBuilder all = new StringBuilder();
-        for (int node = 0; node < size(); node++) {
-            if (processes[node] == null) {
-                continue;
-            }
-            all.append("--- node ").append(node).append('\n').append(Files.readString(messages(node)));
-            if (processes[node].isAlive()) {
-                all.append(threads(processes[node]));
-            }
-        }
-        return all.toString();
+    String allMessages() {
+        return processes.logs() + processes.threads();
     }
 
     /** The last line that a node wrote. */
-    String lastMessage(int node) throws IOException {
-        return Files.readAllLines(messages(node)).getLast();
-    }
-
-    private static String java() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    }
-
-    private static String threads(Process process) throws IOException {
-        final Process tool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-            Long.toString(process.pid()), "Thread.print").redirectErrorStream(true).start();
-        return new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String lastMessage(int node) {
+        return processes.log(name(node)).lines().toList().getLast();
     }
 
     @Override
     public void close() {
-        Stream.of(processes).filter(process -> process != null).map(Process::destroyForcibly).toList()
-            .forEach(process -> process.onExit().join());
+        processes.close();
         boundPorts.forEach(port -> NodeBuffers.remove(port, 1));
     }
 
-    private Path messages(int node) {
-        return dir.resolve("node-" + node + ".txt");
+    private static String name(int node) {
+        return "node-" + node;
     }
 
     private static Path packagedJar() throws IOException {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -19,13 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Assumptions;
@@ -76,20 +76,17 @@ class PrometheusTest {
         try (KvNode first = start(0); KvNode second = start(1); HttpClient http = HttpClient.newHttpClient();
              KvClient client = KvClient.connect(List.of(first.respAddress(), second.respAddress()), PATIENCE)) {
             final List<URI> pages = Stream.of(first, second).map(node -> URI.create(node.pageUrl().get())).toList();
-            final Process prometheus = scrape(pages);
-            try {
+            try (Child prometheus = scrape(pages)) {
                 final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
                 for (final String query : queries) {
                     while (!Files.readString(dir.resolve("log")).contains("Server is ready") || !hasData(http, query)) {
                         assertTrue(System.nanoTime() - deadlineNs < 0, "no data for " + query);
-                        assertFalse(prometheus.waitFor(100, TimeUnit.MILLISECONDS),
+                        assertFalse(prometheus.endsWithin(Duration.ofMillis(100)),
                             Files.readString(dir.resolve("log")));
                         client.increment(new byte[1], 1);
                         client.get(new byte[1]);
                     }
                 }
-            } finally {
-                prometheus.destroyForcibly().waitFor();
             }
             for (final URI page : pages) {
                 promtool(get(http, page.resolve("metrics")), "check", "metrics");
@@ -103,15 +100,14 @@ class PrometheusTest {
             .bootstrap(true).http(HttpSettings.onPort(0)).build());
     }
 
-    private Process scrape(List<URI> pages) throws IOException {
+    private Child scrape(List<URI> pages) throws IOException {
         final Path config = Files.writeString(dir.resolve("prometheus.yml"), """
             global: {scrape_interval: 1s}
             rule_files: ['%s']
             scrape_configs: [{job_name: balsa, static_configs: [{targets: ['%s', '%s']}]}]
             """.formatted(SHIPPED.resolve("alerts.yml"), pages.get(0).getAuthority(), pages.get(1).getAuthority()));
-        return new ProcessBuilder("prometheus", "--config.file=" + config, "--storage.tsdb.path=" + dir.resolve("tsdb"),
-            "--web.listen-address=127.0.0.1:" + (port + 4))
-            .redirectErrorStream(true).redirectOutput(dir.resolve("log").toFile()).start();
+        return Launch.of("prometheus", "--config.file=" + config, "--storage.tsdb.path=" + dir.resolve("tsdb"),
+            "--web.listen-address=127.0.0.1:" + (port + 4)).outputTo(dir.resolve("log")).start();
     }
 
     private boolean hasData(HttpClient http, String query) throws Exception {
@@ -129,14 +125,9 @@ class PrometheusTest {
         return response.body();
     }
 
-    private static void promtool(String input, String... arguments) throws Exception {
-        final Process process = new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(arguments)).toList())
-            .redirectErrorStream(true).start();
-        try (OutputStream in = process.getOutputStream()) {
-            in.write(input.getBytes(UTF_8));
-        }
-        final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), output);
+    private void promtool(String input, String... arguments) throws Exception {
+        Launch.of("promtool").with(List.of(arguments)).inputFrom(Files.writeString(dir.resolve("input"), input)).run()
+            .expect(0);
     }
 
     private static Set<String> matches(Path file, String pattern) throws IOException {

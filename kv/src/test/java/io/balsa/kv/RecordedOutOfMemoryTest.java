@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Jvm;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
@@ -29,18 +30,8 @@ final class RecordedOutOfMemoryTest {
         try (InputStream archive = Files.newInputStream(RECORDED)) {
             DirectoryArchive.unpack(archive, dir);
         }
-        final Path output = dir.resolve("output.txt");
-        final Process node = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "@../engine/node/bin/jvm.args", "-Xmx128m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
-            "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-            RecordedOutOfMemoryTest.class.getName(), dir.toString())
-            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
-        try {
-            final int status = node.waitFor();
-            assertEquals(0, status, Files.readString(output));
-        } finally {
-            node.destroyForcibly();
-        }
+        Jvm.withFlags(RecordedOutOfMemoryTest.class, "-Xmx128m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError")
+            .with(dir).run().expect(0);
     }
 
     public static void main(String[] arguments) throws IOException {

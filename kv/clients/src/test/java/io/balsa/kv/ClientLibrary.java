@@ -1,7 +1,5 @@
 package io.balsa.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -10,6 +8,8 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import io.lettuce.core.RedisClient;
@@ -57,7 +57,7 @@ enum ClientLibrary {
         }
     }
 
-    Counter connect(Setup setup) throws IOException {
+    Counter connect(Setup setup) throws IOException, InterruptedException {
         return switch (this) {
             case JEDIS -> jedis(setup);
             case LETTUCE -> lettuce(setup);
@@ -105,19 +105,19 @@ enum ClientLibrary {
             client::shutdown);
     }
 
-    private static Counter script(ProcessBuilder builder) throws IOException {
-        final Process process = builder.start();
+    private static Counter script(Launch launch) throws IOException {
+        final Child process = launch.start();
         return new Counter(key -> {
             try {
-                process.outputWriter(UTF_8).append(key).append('\n').flush();
-                final String line = process.inputReader(UTF_8).readLine();
+                process.send(key);
+                final String line = process.output().readLine();
                 if (line == null || !line.matches("\\d+")) {
-                    throw new IllegalStateException(line == null ? builder.command() + " has ended; see stderr" : line);
+                    throw new IllegalStateException(line == null ? launch + " has ended; see stderr" : line);
                 }
                 return Long.parseLong(line);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }, process::destroyForcibly);
+        }, process::close);
     }
 }

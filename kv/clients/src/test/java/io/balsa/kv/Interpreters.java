@@ -1,12 +1,11 @@
 package io.balsa.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+
+import io.balsa.harness.Launch;
 
 /** Prepares the processes that run this module's scripts. Their stderr goes to that of the test. */
 final class Interpreters {
@@ -18,33 +17,29 @@ final class Interpreters {
     }
 
     /** Uses the Python that the property {@code python} names, which has to have redis-py. */
-    static ProcessBuilder python(String script, List<String> arguments) {
+    static Launch python(String script, List<String> arguments) {
         return process(System.getProperty("python", "python3"), SCRIPTS.resolve("python").resolve(script), arguments);
     }
 
     /** Uses the Python that the property {@code python.rq} names: by default the one of Debian's python3-rq. */
-    static ProcessBuilder pythonWithRq(String script, List<String> arguments) {
+    static Launch pythonWithRq(String script, List<String> arguments) {
         return process(System.getProperty("python.rq", "/usr/bin/python3"), SCRIPTS.resolve("python").resolve(script),
             arguments);
     }
 
     /** Installs the libraries with npm on first use. */
-    static synchronized ProcessBuilder node(String script, List<String> arguments) throws IOException {
+    static synchronized Launch node(String script, List<String> arguments) throws IOException, InterruptedException {
         if (!installed) {
-            final Process npm = new ProcessBuilder("npm", "install", "--no-audit", "--no-fund", "--ignore-scripts",
-                "--prefix", NPM_PREFIX.toString(), "ioredis@6.2.0", "redis@6.4.0", "redlock@4.2.0",
-                "rate-limiter-flexible@11.6.2", "bullmq@6.9.0").redirectErrorStream(true).start();
-            final String output = new String(npm.getInputStream().readAllBytes(), UTF_8);
-            assertEquals(0, npm.onExit().join().exitValue(), output);
+            Launch.of("npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefix", NPM_PREFIX,
+                "ioredis@6.2.0", "redis@6.4.0", "redlock@4.2.0", "rate-limiter-flexible@11.6.2", "bullmq@6.9.0").run()
+                .expect(0);
             installed = true;
         }
-        final ProcessBuilder node = process("node", SCRIPTS.resolve("js").resolve(script), arguments);
-        node.environment().put("NODE_PATH", NPM_PREFIX.resolve("node_modules").toString());
-        return node;
+        return process("node", SCRIPTS.resolve("js").resolve(script), arguments)
+            .variable("NODE_PATH", NPM_PREFIX.resolve("node_modules"));
     }
 
-    private static ProcessBuilder process(String program, Path script, List<String> arguments) {
-        return new ProcessBuilder(Stream.concat(Stream.of(program, script.toString()), arguments.stream()).toList())
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    private static Launch process(String program, Path script, List<String> arguments) {
+        return Launch.of(program, script).with(arguments).errorsTo(Redirect.INHERIT);
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +14,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,14 +67,14 @@ class JobQueuesIT {
     }
 
     /** Kills the leader while a program adds and runs jobs, and returns those whose adding was acknowledged. */
-    private static Set<String> killLeader(BalsaGroup group, ProcessBuilder program) throws Exception {
+    private static Set<String> killLeader(BalsaGroup group, Launch program) throws Exception {
         try (Jobs jobs = new Jobs(program)) {
             jobs.awaitProgress();
             group.killLeader(Duration.ZERO);
             jobs.awaitProgress();
             group.recover();
             jobs.finish();
-            System.out.printf(Locale.ROOT, "%s: added %d, done %d%n", program.command().get(1), jobs.added.size(),
+            System.out.printf(Locale.ROOT, "%s: added %d, done %d%n", program.words().get(1), jobs.added.size(),
                 jobs.done.size());
             assertEquals(List.of(), jobs.added.stream().filter(id -> !jobs.done.contains(id)).toList(), "lost");
             return jobs.added;
@@ -86,12 +87,12 @@ class JobQueuesIT {
         final Set<String> done = ConcurrentHashMap.newKeySet();
         private final Semaphore adds = new Semaphore(0);
         private final Semaphore runs = new Semaphore(0);
-        private final Process process;
+        private final Child process;
         private final Thread reader;
 
-        Jobs(ProcessBuilder program) throws IOException {
+        Jobs(Launch program) throws IOException {
             process = program.start();
-            reader = Thread.ofPlatform().daemon().start(() -> process.inputReader(UTF_8).lines().forEach(this::note));
+            reader = Thread.ofPlatform().daemon().start(() -> process.output().lines().forEach(this::note));
         }
 
         private void note(String line) {
@@ -111,16 +112,15 @@ class JobQueuesIT {
         }
 
         void finish() throws IOException, InterruptedException {
-            process.getOutputStream().close();
-            assertTrue(process.waitFor(PATIENCE_S, TimeUnit.SECONDS), "a job does not finish");
-            assertEquals(0, process.exitValue());
+            process.endInput();
+            assertTrue(process.endsWithin(Duration.ofSeconds(PATIENCE_S)), "a job does not finish");
+            assertEquals(0, process.status());
             reader.join();
         }
 
         @Override
         public void close() {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly().onExit().join();
+            process.close();
         }
     }
 }

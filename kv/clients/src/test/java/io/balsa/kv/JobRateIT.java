@@ -1,6 +1,5 @@
 package io.balsa.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -28,7 +27,7 @@ class JobRateIT {
     @Test
     void bullMqBesideRedis(@TempDir Path dir) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(Integer.getInteger("nodes", 1), dir).atFullSpeed();
-            Server redis = Server.redis(dir)) {
+             Server redis = Server.redis(dir)) {
             assertEquals("OK", redis.ask("CONFIG", "SET", "appendfsync", "always", "appendonly", "yes").text());
             cluster.startAll();
             cluster.awaitNewestLevel(LockStore.PATIENCE);
@@ -49,13 +48,7 @@ class JobRateIT {
     }
 
     private static double rate(String queue, String port) throws IOException, InterruptedException {
-        final Process process =
-            Interpreters.node("bullmq.js", List.of("rate", queue, port, System.getProperty("jobs"))).start();
-        try {
-            assertEquals(0, process.waitFor());
-            return Double.parseDouble(new String(process.getInputStream().readAllBytes(), UTF_8));
-        } finally {
-            process.destroyForcibly();
-        }
+        return Double.parseDouble(Interpreters.node("bullmq.js", List.of("rate", queue, port,
+            System.getProperty("jobs"))).run().expect(0).output());
     }
 }

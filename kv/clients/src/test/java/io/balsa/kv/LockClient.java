@@ -1,6 +1,5 @@
 package io.balsa.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
+import io.balsa.harness.Child;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
@@ -73,7 +73,7 @@ interface LockClient extends AutoCloseable {
 
     /** Uses {@code Redis.lock()} in a Python process. */
     final class OfRedisPy implements LockClient {
-        private final Process python;
+        private final Child python;
 
         OfRedisPy() throws IOException {
             python = Interpreters.python("lock_client.py", List.of()).start();
@@ -91,8 +91,8 @@ interface LockClient extends AutoCloseable {
 
         private String ask(String request) throws IOException {
             assertTrue(python.isAlive(), "Python has ended; see stderr");
-            python.outputWriter(UTF_8).append(request).append('\n').flush();
-            final String line = python.inputReader(UTF_8).readLine();
+            python.send(request);
+            final String line = python.output().readLine();
             if (line == null || line.startsWith("-")) {
                 throw new IOException(line);
             }
@@ -101,7 +101,7 @@ interface LockClient extends AutoCloseable {
 
         @Override
         public void close() {
-            python.destroyForcibly();
+            python.close();
         }
     }
 }

@@ -143,20 +143,11 @@ class LockLibrariesIT {
 
     @Test
     void redisPyLocks() throws Exception {
-        assertSucceeds(Interpreters.python("lock_features.py", List.of(Integer.toString(port))));
+        Interpreters.python("lock_features.py", List.of(Integer.toString(port))).run().expect(0);
     }
 
     @Test
     void redlockAndRateLimiterFlexible() throws Exception {
-        assertSucceeds(Interpreters.node("locks.js", List.of(Integer.toString(port))));
-    }
-
-    private static void assertSucceeds(ProcessBuilder script) throws Exception {
-        final Process process = script.start();
-        try {
-            assertEquals(0, process.waitFor(), script.command() + " failed; see stderr");
-        } finally {
-            process.destroyForcibly();
-        }
+        Interpreters.node("locks.js", List.of(Integer.toString(port))).run().expect(0);
     }
 }

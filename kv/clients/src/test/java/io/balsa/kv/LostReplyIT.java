@@ -53,11 +53,11 @@ class LostReplyIT {
         "REDISSON,true,1", "REDISSON_SCRIPT,false,2", "REDISSON_SCRIPT,true,2",
         "REDIS_PY,false,2", "REDIS_PY,true,1", "IOREDIS,false,2", "IOREDIS,true,2",
         "NODE_REDIS,false,1", "NODE_REDIS,true,2"})
-    void theOptionsStopTheRepetition(ClientLibrary library, boolean sentinel, long byDefault) throws IOException {
+    void theOptionsStopTheRepetition(ClientLibrary library, boolean sentinel, long byDefault) throws Exception {
         assertEquals(List.of(byDefault, 1L), List.of(runs(library, sentinel, false), runs(library, sentinel, true)));
     }
 
-    private static long runs(ClientLibrary library, boolean sentinel, boolean once) throws IOException {
+    private static long runs(ClientLibrary library, boolean sentinel, boolean once) throws Exception {
         final ClientLibrary.Setup setup = new ClientLibrary.Setup(List.of(proxy.getLocalPort()), sentinel, once);
         final String key = library + "-" + sentinel + "-" + once;
         try (ClientLibrary.Counter counter = library.connect(setup);

@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 
+import io.balsa.harness.Children;
+import io.balsa.harness.Launch;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.FreePorts;
 
@@ -21,11 +19,12 @@ import io.balsa.raft.testkit.FreePorts;
 final class RedisPair implements LockStore {
     private final Path dir;
     private final int firstPort = FreePorts.neighbours(2);
-    private final Process[] processes = new Process[2];
+    private final Children processes;
     private int master;
 
     RedisPair(Path dir) throws Exception {
         this.dir = dir;
+        processes = new Children(dir);
         try {
             start(master, "role:master");
             recover();
@@ -36,12 +35,8 @@ final class RedisPair implements LockStore {
     }
 
     private void start(int node, String readyText, String... options) throws Exception {
-        final Path home = Files.createTempDirectory(dir, "redis");
-        final List<String> command = new ArrayList<>(List.of("redis-server", "--bind", "127.0.0.1", "--port",
-            Integer.toString(firstPort + node), "--dir", home.toString(), "--repl-diskless-sync-delay", "0"));
-        Collections.addAll(command, options);
-        processes[node] = new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(home.resolve("log").toFile()).start();
+        processes.start("redis-" + node, Launch.of("redis-server", "--bind", "127.0.0.1", "--port", firstPort + node,
+            "--dir", Files.createTempDirectory(dir, "redis"), "--repl-diskless-sync-delay", 0).with(List.of(options)));
         LockStore.await(readyText, () -> LockStore.ask(firstPort + node, "INFO").toString().contains(readyText));
     }
 
@@ -62,7 +57,7 @@ final class RedisPair implements LockStore {
             assertEquals(1L, LockStore.ask(clientPort(), "CLIENT", "KILL", "TYPE", "replica"));
             Thread.sleep(stall);
         }
-        processes[master].destroyForcibly().waitFor();
+        processes.get("redis-" + master).kill();
         master = 1 - master;
         assertEquals("+OK", LockStore.ask(clientPort(), "REPLICAOF", "NO", "ONE"));
     }
@@ -92,6 +87,6 @@ final class RedisPair implements LockStore {
 
     @Override
     public void close() {
-        Stream.of(processes).filter(Objects::nonNull).forEach(process -> process.destroyForcibly().onExit().join());
+        processes.close();
     }
 }

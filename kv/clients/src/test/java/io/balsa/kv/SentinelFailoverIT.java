@@ -89,7 +89,7 @@ class SentinelFailoverIT {
         private long lost;
         private long repeated;
 
-        Load(ClientLibrary library, ClientLibrary.Setup setup) throws IOException {
+        Load(ClientLibrary library, ClientLibrary.Setup setup) throws IOException, InterruptedException {
             once = setup.once();
             key = library + (once ? "-once" : "-defaults");
             counter = library.connect(setup);

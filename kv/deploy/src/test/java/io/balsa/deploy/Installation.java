@@ -1,7 +1,5 @@
 package io.balsa.deploy;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
+
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 
 /** Holds the distribution, unpacked outside the checkout, and runs programs with no JDK or Maven on their path. */
 record Installation(Path root, Path javaHome) {
@@ -19,7 +20,7 @@ record Installation(Path root, Path javaHome) {
         "mv", "readlink", "rm", "sed", "tail", "tr");
 
     static Installation unpack(Path root) throws Exception {
-        final Installation installation = new Installation(root, Path.of(System.getProperty("java.home")));
+        final Installation installation = new Installation(root, Path.of(Jvm.HOME));
         Files.createDirectories(installation.home());
         final Path tools = Files.createDirectories(root.resolve("bin"));
         for (final String tool : TOOLS) {
@@ -56,12 +57,9 @@ record Installation(Path root, Path javaHome) {
         return text.replaceAll("(?<![\\w/])/(opt|etc)/balsa", Matcher.quoteReplacement(root.toString()) + "$0");
     }
 
-    ProcessBuilder command(List<String> words) {
-        final ProcessBuilder command = new ProcessBuilder(words.stream().map(this::relocate).toList())
-            .directory(root.toFile()).redirectErrorStream(true);
-        command.environment().clear();
-        command.environment().putAll(Map.of("PATH", root.resolve("bin").toString(), "JAVA_HOME", javaHome.toString()));
-        return command;
+    Launch command(List<String> words) {
+        return Launch.of(words.stream().map(this::relocate).toList()).in(root).environment(Map::clear)
+            .variable("PATH", root.resolve("bin")).variable("JAVA_HOME", javaHome);
     }
 
     String run(int status, String... words) throws Exception {
@@ -69,14 +67,7 @@ record Installation(Path root, Path javaHome) {
     }
 
     /** Runs a command to its end, checks its exit status, and returns what it has printed. */
-    String run(int status, ProcessBuilder command) throws Exception {
-        final Path output = Files.createTempFile(root, "output", ".txt");
-        final Process process = command.redirectOutput(output.toFile()).start();
-        try {
-            assertEquals(status, process.waitFor(), Files.readString(output));
-            return Files.readString(output).strip();
-        } finally {
-            process.destroyForcibly();
-        }
+    String run(int status, Launch command) throws Exception {
+        return command.run().expect(status).output().strip();
     }
 }

@@ -3,19 +3,22 @@ package io.balsa.deploy;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1Container;
 import io.kubernetes.client.openapi.models.V1EnvVar;
@@ -34,7 +37,7 @@ final class Pod {
     private final Path dir;
     private int volumes;
     private String address;
-    private Process process;
+    private Child process;
 
     Pod(Installation installed, Manifest manifest, int index) throws IOException {
         this.installed = installed;
@@ -52,16 +55,12 @@ final class Pod {
             .collect(Collectors.joining("."));
         Files.createDirectories(mount("data").resolve("lost+found"));
         Files.writeString(mount("settings").resolve("node.conf"), relocate(settings).replace("0.0.0.0", address));
-        process = command(container.getCommand()).redirectOutput(dir.resolve("log").toFile()).start();
+        process = command(container.getCommand()).outputTo(Redirect.to(dir.resolve("log").toFile())).start();
     }
 
     /** Sends SIGTERM, and returns the exit status. */
     int stop() throws InterruptedException {
-        process.destroy();
-        if (!process.waitFor(60, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-        }
-        return process.waitFor();
+        return process.stop(Duration.ofSeconds(60));
     }
 
     void loseVolume() {
@@ -122,9 +121,11 @@ final class Pod {
         return text.replace("/etc/balsa", dir + "/etc").replace("/var/lib/balsa", dir + "/volume" + volumes);
     }
 
-    private ProcessBuilder command(List<String> words) {
-        final ProcessBuilder command = installed.command(words.stream().map(this::relocate).toList());
-        final Map<String, String> environment = command.environment();
+    private Launch command(List<String> words) {
+        return installed.command(words.stream().map(this::relocate).toList()).environment(this::addVariables);
+    }
+
+    private void addVariables(Map<String, String> environment) {
         final Map<String, String> fields = Map.of("metadata.namespace", "test",
             "metadata.labels['apps.kubernetes.io/pod-index']", Integer.toString(index));
         for (final V1EnvVar variable : container.getEnv()) {
@@ -136,6 +137,5 @@ final class Pod {
         environment.merge("BALSA_OPTS",
             " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file=" + installed.root().resolve("hosts"),
             String::concat);
-        return command;
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.manual;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Launch;
 import io.balsa.raft.testkit.SeeRaft;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,9 +36,7 @@ final class CommandsTest {
     @ParameterizedTest
     @MethodSource("io.balsa.manual.Page#all")
     void commandsParse(Page page) throws Exception {
-        final Process bash = new ProcessBuilder("bash", "-n", "-c", page.shell()).redirectErrorStream(true).start();
-        final String complaint = new String(bash.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, bash.waitFor(), complaint);
+        Launch.of("bash", "-n", "-c", page.shell()).run().expect(0);
         check(page.shell(), true);
         page.inlineCode().stream().filter(code -> code.contains(" ")).forEach(code -> check(code, false));
     }

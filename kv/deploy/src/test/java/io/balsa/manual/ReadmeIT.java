@@ -1,6 +1,5 @@
 package io.balsa.manual;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import com.google.gson.JsonParser;
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.kv.KvClient;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterAll;
@@ -33,7 +34,7 @@ final class ReadmeIT {
     private static final int PORT = FreePorts.neighbours(25);
     private static final List<String> LINES = Page.of(Page.ROOT.resolve("README.md")).section("Run it").shell().lines()
         .map(line -> line.replaceFirst(" +#.*", "")).toList();
-    private static final List<Process> STARTED = new CopyOnWriteArrayList<>();
+    private static final List<Child> STARTED = new CopyOnWriteArrayList<>();
 
     @TempDir
     private static Path dir;
@@ -41,17 +42,14 @@ final class ReadmeIT {
     @BeforeAll
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     static void startTheCluster() throws IOException {
-        final Process cluster = start(LINES.getFirst() + " --port " + PORT + " --raft-port " + (PORT + 3));
-        assertTrue(cluster.inputReader(UTF_8).lines().anyMatch(line -> line.startsWith("ready")), ReadmeIT::messages);
+        final Child cluster = start(LINES.getFirst() + " --port " + PORT + " --raft-port " + (PORT + 3));
+        assertTrue(cluster.output().lines().anyMatch(line -> line.startsWith("ready")), ReadmeIT::messages);
     }
 
     @AfterAll
     static void stop() throws InterruptedException {
-        for (final Process process : STARTED) {
-            process.destroy();
-            if (!process.waitFor(1, TimeUnit.MINUTES)) {
-                process.destroyForcibly();
-            }
+        for (final Child process : STARTED) {
+            process.stop(Duration.ofMinutes(1));
         }
     }
 
@@ -62,12 +60,12 @@ final class ReadmeIT {
     @ParameterizedTest
     @MethodSource("linesOfTheOtherShell")
     void works(String line) throws Exception {
-        final Process process = start(line);
-        final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        final int status = process.waitFor();
+        final Child process = start(line);
+        final List<String> output = process.output().lines().toList();
+        final int status = process.awaitExit();
         if (line.startsWith("redis-cli")) {
             assumeFalse(status == COMMAND_NOT_FOUND, "did not run: redis-cli is missing");
-            assertEquals("Guayaquil\n", output); // its status is 0 after an error reply too
+            assertEquals(List.of("Guayaquil"), output); // its status is 0 after an error reply too
         }
         assertEquals(0, status, ReadmeIT::messages);
         if (line.contains("/mr ")) {
@@ -82,17 +80,14 @@ final class ReadmeIT {
             .getAsJsonObject().keySet().stream().filter(field -> !documented.contains(field)).toList());
     }
 
-    private static Process start(String line) throws IOException {
+    private static Child start(String line) throws IOException {
         final String relocated = Pattern.compile("\\b740(\\d)\\b").matcher(line)
             .replaceAll(port -> String.valueOf(PORT + Integer.parseInt(port.group(1))))
             .replace("/tmp/", "'" + dir + "'/");
-        final ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec " + relocated).directory(Page.ROOT.toFile())
-            .redirectError(ProcessBuilder.Redirect.appendTo(dir.resolve("stderr").toFile()));
-        shell.environment().keySet().removeIf(name -> name.startsWith("BALSA_"));
-        shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        shell.environment().put("BALSA_CLUSTER", "127.0.0.1:" + PORT);
-        shell.environment().put("BALSA_OPTS", "-XX:TieredStopAtLevel=1");
-        STARTED.add(shell.start());
+        STARTED.add(Launch.of("sh", "-c", "exec " + relocated).in(Page.ROOT).errorsTo(dir.resolve("stderr"))
+            .environment(variables -> variables.keySet().removeIf(name -> name.startsWith("BALSA_")))
+            .variable("JAVA_HOME", Jvm.HOME).variable("BALSA_CLUSTER", "127.0.0.1:" + PORT)
+            .variable("BALSA_OPTS", Jvm.QUICK_START).start());
         return STARTED.getLast();
     }
 

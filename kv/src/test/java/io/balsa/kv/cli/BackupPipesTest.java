@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.GZIPInputStream;
 
 import io.balsa.cli.BackupPipes;
+import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +42,7 @@ final class BackupPipesTest {
     @BeforeEach
     void prepare() throws Exception {
         pipe = dir.resolve("pipe");
-        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        Launch.of("mkfifo", pipe).run().expect(0);
         try (InputStream in = new GZIPInputStream(Files.newInputStream(GZIPPED))) {
             backup = in.readAllBytes();
         }

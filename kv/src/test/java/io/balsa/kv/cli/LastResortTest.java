@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,26 +20,19 @@ final class LastResortTest {
     @Test
     @Timeout(30)
     void aThreadThatDiesForWantOfMemoryTakesTheProcessWithIt() throws Exception {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx16m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Greedy.class.getName())
-            .redirectErrorStream(true).start();
         assertEquals("balsa: the heap is full, so this process ends; give it more (-Xmx in BALSA_OPTS)\n",
-            new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-        assertEquals(ExitStatus.UNAVAILABLE, process.waitFor());
+            Jvm.withoutFlags(Greedy.class, "-Xmx16m").run().expect(ExitStatus.UNAVAILABLE).output());
     }
 
     /** A class that is missing stands for all that no command foresees. */
     @Test
     @Timeout(30)
     void anErrorOfTheMainThreadIsNoAnswer() throws Exception {
-        final String incomplete = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        final String incomplete = Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator))
             .filter(entry -> !entry.contains("log-mmap")).collect(Collectors.joining(File.pathSeparator));
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1", "-cp", incomplete, Main.class.getName(), "log", "verify", "nowhere")
-            .redirectErrorStream(true).start();
-        final String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        final String said = Launch.of(Jvm.JAVA, Jvm.QUICK_START, "-cp", incomplete, Main.class.getName(), "log",
+            "verify", "nowhere").run().expect(ExitStatus.FAILED).output();
         assertTrue(said.contains("NoClassDefFoundError: io/balsa/mmap/"), said);
-        assertEquals(ExitStatus.FAILED, process.waitFor(), said);
     }
 
     /** Fills the heap on one thread while another goes on, as a node's would. */

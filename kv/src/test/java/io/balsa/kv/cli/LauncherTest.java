@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -16,6 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Exit;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -133,7 +134,7 @@ final class LauncherTest {
         Files.delete(tools.resolve(missing));
         makeJdk("a", "21");
         final Path go = dir.resolve("go");
-        assertEquals(0, new ProcessBuilder("mkfifo", go.toString()).start().waitFor());
+        Launch.of("mkfifo", go).run().expect(0);
         final Path calls = dir.resolve("calls");
         make(JAR);
         final Path whole = Files.move(root.resolve(JAR), dir.resolve("whole.jar"));
@@ -141,15 +142,13 @@ final class LauncherTest {
         script(tools.resolve("mvn"), "echo \"$@\" >>'" + calls + "'", "printf PK >" + jar, "read line <'" + go + "'",
             "cat '" + whole + "' >" + jar);
 
-        final Process first = start(BALSA, Map.of(), "get");
-        try (BufferedReader firstErrors = first.errorReader(StandardCharsets.UTF_8)) {
-            assertTrue(firstErrors.readLine().startsWith("balsa: first use: building with Maven"));
-            final Process second = start(BALSA, Map.of(), "get");
-            try (BufferedReader secondErrors = second.errorReader(StandardCharsets.UTF_8)) {
-                assertEquals("balsa: another shell is building; waiting for it", secondErrors.readLine());
+        try (Child first = launch(BALSA, Map.of(), "get").start()) {
+            assertTrue(first.errors().readLine().startsWith("balsa: first use: building with Maven"));
+            try (Child second = launch(BALSA, Map.of(), "get").start()) {
+                assertEquals("balsa: another shell is building; waiting for it", second.errors().readLine());
                 Files.writeString(go, "go\n");
-                assertEquals(0, first.waitFor());
-                assertEquals(0, second.waitFor());
+                assertEquals(0, first.awaitExit());
+                assertEquals(0, second.awaitExit());
             }
         }
         final List<String> built = Files.readAllLines(calls);
@@ -243,11 +242,7 @@ final class LauncherTest {
         script(makeJdk("a", "21"),
             "in=$(readlink /proc/$$/fd/0) out=$(readlink /proc/$$/fd/1)",
             "err=$(readlink /proc/$$/fd/2)", "echo \"$in $out $err\" >'" + dir.resolve("streams") + "'");
-        final ProcessBuilder closing =
-            new ProcessBuilder("sh", "-c", "\"$0\" get k <&- >&- 2>&-", root.resolve(BALSA).toString());
-        closing.environment().clear();
-        closing.environment().putAll(Map.of("PATH", tools.toString(), "BALSA_JVMS", jdks.toString()));
-        assertEquals(0, closing.start().waitFor());
+        launch("/bin/sh", Map.of(), "-c", "\"$0\" get k <&- >&- 2>&-", root.resolve(BALSA).toString()).run().expect(0);
         assertEquals("/dev/null /dev/null /dev/null\n", Files.readString(dir.resolve("streams")));
     }
 
@@ -271,22 +266,13 @@ final class LauncherTest {
         return file;
     }
 
-    private Process start(String launcher, Map<String, String> environment, String... arguments) throws IOException {
-        final ProcessBuilder builder = new ProcessBuilder(
-            Stream.concat(Stream.of(root.resolve(launcher).toString()), Stream.of(arguments)).toList());
-        builder.directory(dir.toFile());
-        builder.environment().clear();
-        builder.environment().putAll(Map.of("PATH", tools.toString(), "BALSA_JVMS", jdks.toString()));
-        builder.environment().putAll(environment);
-        return builder.start();
+    private Launch launch(String launcher, Map<String, String> environment, String... arguments) {
+        return Launch.of(root.resolve(launcher)).with(List.of(arguments)).in(dir).errorsApart().environment(Map::clear)
+            .variable("PATH", tools).variable("BALSA_JVMS", jdks).variables(environment);
     }
 
     private Said run(String launcher, Map<String, String> environment, String... arguments) throws Exception {
-        final Process process = start(launcher, environment, arguments);
-        try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
-             BufferedReader err = process.errorReader(StandardCharsets.UTF_8)) {
-            final List<String> results = out.lines().toList();
-            return new Said(process.waitFor(), results, err.lines().toList());
-        }
+        final Exit exit = launch(launcher, environment, arguments).run();
+        return new Said(exit.status(), exit.lines(), exit.errors().lines().toList());
     }
 }

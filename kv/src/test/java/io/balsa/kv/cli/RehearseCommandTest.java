@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Jvm;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,20 +19,8 @@ class RehearseCommandTest {
     @Test
     void aClusterTakesAWriteWhateverTheSettingsAndLeavesNothing(@TempDir Path dir) throws Exception {
         final Path temporary = Files.createDirectory(dir.resolve("tmp"));
-        final Path output = dir.resolve("output.txt");
-        final ProcessBuilder command =
-            new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@../engine/node/bin/jvm.args", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary, "-cp",
-                System.getProperty("java.class.path"), Main.class.getName(), "rehearse")
-                .redirectErrorStream(true).redirectOutput(output.toFile());
-        command.environment().put("BALSA_NODE_CONFIG", dir.resolve("gone.conf").toString());
-        final Process rehearsal = command.start();
-        try {
-            final int status = rehearsal.waitFor();
-            assertEquals(ExitStatus.OK, status, Files.readString(output));
-        } finally {
-            rehearsal.destroyForcibly();
-        }
+        Jvm.withFlags(Main.class, "-Djava.io.tmpdir=" + temporary).with("rehearse")
+            .variable("BALSA_NODE_CONFIG", dir.resolve("gone.conf")).run().expect(ExitStatus.OK);
         try (Stream<Path> files = Files.list(temporary)) {
             assertEquals(List.of(),
                 files.filter(file -> file.getFileName().toString().startsWith("balsa-rehearsal-")).toList());

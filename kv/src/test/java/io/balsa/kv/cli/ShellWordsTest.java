@@ -2,11 +2,11 @@ package io.balsa.kv.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.harness.Launch;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,7 +44,6 @@ final class ShellWordsTest {
     }
 
     private static List<String> read(String shell, String line) throws Exception {
-        final Process process = new ProcessBuilder(shell, "-c", line).redirectErrorStream(true).start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        return Launch.of(shell, "-c", line).run().lines();
     }
 }

@@ -1,15 +1,14 @@
 package io.balsa.kv.data;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Jvm;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,11 +23,8 @@ class ValueCostTest {
     @ValueSource(strings = {"-XX:+UseCompressedOops", "-XX:-UseCompressedOops"})
     void smallAndLargeCollectionsCostWhatTheySay(String option) throws Exception {
         // Without buffers and dead space, the used heap is the sum of the live objects.
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UseTLAB", "-XX:MarkSweepDeadRatio=0",
-            option, "-cp", System.getProperty("java.class.path"), ValueCostTest.class.getName()).start();
-        final List<String> lines = process.inputReader(UTF_8).lines().toList();
-        assertEquals(0, process.waitFor());
+        final List<String> lines = Jvm.withoutFlags(ValueCostTest.class, "-Xmx128m", "-XX:+UseSerialGC", "-XX:-UseTLAB",
+            "-XX:MarkSweepDeadRatio=0", option).errorsApart().run().expect(0).lines();
         assertEquals(15, lines.size());
         lines.forEach(line -> assertEquals(1, Double.parseDouble(line.split(" ", 2)[0]), TOLERANCE, line));
     }

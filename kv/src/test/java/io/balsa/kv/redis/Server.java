@@ -1,12 +1,10 @@
 package io.balsa.kv.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -17,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.raft.testkit.FreePorts;
@@ -42,12 +42,11 @@ public final class Server implements AutoCloseable {
     /** Starts the redis-server on the path, or the program that {@code -Dredis.server} names. */
     public static Server redis(Path dir) throws IOException {
         final int port = FreePorts.neighbours(1);
-        final Process process = new ProcessBuilder(System.getProperty("redis.server", "redis-server"), "--bind",
-            "127.0.0.1", "--port", Integer.toString(port), "--save", "", "--hz", "100", "--dir", dir.toString())
-            .redirectErrorStream(true).start();
-        final BufferedReader log = process.inputReader(UTF_8);
-        assertTrue(log.lines().anyMatch(line -> line.contains("Ready to accept")), "redis-server has not started");
-        return new Server(port, () -> process.destroyForcibly().onExit().join());
+        final Child redis = Launch.of(System.getProperty("redis.server", "redis-server"), "--bind", "127.0.0.1",
+            "--port", port, "--save", "", "--hz", 100, "--dir", dir).start();
+        assertTrue(redis.output().lines().anyMatch(line -> line.contains("Ready to accept")),
+            "redis-server has not started");
+        return new Server(port, redis::close);
     }
 
     /** Starts a group of one, and waits until it takes all commands. */

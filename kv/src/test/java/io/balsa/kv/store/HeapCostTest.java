@@ -1,12 +1,11 @@
 package io.balsa.kv.store;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Random;
 
+import io.balsa.harness.Jvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,12 +21,8 @@ final class HeapCostTest {
         "-XX:-UseCompressedOops,40,5"})
     @Tag("slow")
     void theEstimateIsWithinSomePercentOfTheHeap(String option, int longestValue, long seed) throws Exception {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx512m", "-XX:TieredStopAtLevel=1", option, "-cp", System.getProperty("java.class.path"),
-            Measured.class.getName(), Integer.toString(longestValue), Long.toString(seed)).redirectErrorStream(true)
-            .start();
-        final String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
+        final String said =
+            Jvm.withoutFlags(Measured.class, "-Xmx512m", option).with(longestValue, seed).run().expect(0).output();
         final String[] figures = said.strip().split(" ");
         final double estimated = Double.parseDouble(figures[0]);
         final double taken = Double.parseDouble(figures[1]);

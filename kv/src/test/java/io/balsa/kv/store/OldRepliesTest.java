@@ -4,19 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
+import io.balsa.harness.Jvm;
 import io.balsa.kv.command.RandomWords;
 import io.balsa.kv.data.KvReply;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Replays entries without an allowance under a heap that copies of their kept replies would not fit. */
 final class OldRepliesTest {
@@ -26,29 +24,19 @@ final class OldRepliesTest {
 
     @Test
     @Timeout(120)
-    void keptRepliesShareTheirElements(@TempDir Path dir) throws Exception {
-        replayInASmallHeap("some", dir);
+    void keptRepliesShareTheirElements() throws Exception {
+        replayInASmallHeap("some");
     }
 
     @Test
     @Tag("slow")
     @Timeout(300)
-    void soDoThoseOfEveryKindOfListing(@TempDir Path dir) throws Exception {
-        replayInASmallHeap("others", dir);
+    void soDoThoseOfEveryKindOfListing() throws Exception {
+        replayInASmallHeap("others");
     }
 
-    private static void replayInASmallHeap(String which, Path dir) throws Exception {
-        final Path output = dir.resolve("output.txt");
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "@../engine/node/bin/jvm.args", "-Xmx40m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-cp",
-            System.getProperty("java.class.path"), OldRepliesTest.class.getName(), which).redirectErrorStream(true)
-            .redirectOutput(output.toFile()).start();
-        try {
-            final int status = process.waitFor();
-            assertEquals(0, status, Files.readString(output));
-        } finally {
-            process.destroyForcibly();
-        }
+    private static void replayInASmallHeap(String which) throws Exception {
+        Jvm.withFlags(OldRepliesTest.class, "-Xmx40m", "-XX:+UseG1GC").with(which).run().expect(0);
     }
 
     public static void main(String[] arguments) {
