@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.GZIPOutputStream;
 
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.samples.Samples;
 import io.balsa.mapreduce.wire.JobStatus;
@@ -169,7 +170,7 @@ final class JobPromisesTest {
     void aFullDiskEndsTheJobWithItsLineOrIsFreeAgainWhenTheTaskIsTriedAgain() throws Exception {
         write("in", "a line of text that takes its place\n".repeat(20_000));
         final Path disk = Files.createDirectory(dir.resolve("small-disk"));
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", disk.toString()),
+        assumeTrue(Launch.of("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", disk).succeeds(),
             "a small file system cannot be mounted here (needs root)");
         try {
             final Path ballast = disk.resolve("ballast");
@@ -186,13 +187,8 @@ final class JobPromisesTest {
             assertEquals(20_000, MapReduce.run(job.maxAttempts(2)).recordsOut());
             assertEquals(List.of(), Texts.allFiles(disk));
         } finally {
-            assertTrue(run("umount", disk.toString()), "unmounted");
+            assertTrue(Launch.of("umount", disk).succeeds(), "unmounted");
         }
-    }
-
-    private static boolean run(String... command) throws Exception {
-        return new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
     }
 
     private Job job() {

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.data.input.InputFiles;
 import io.balsa.mapreduce.data.input.Splits;
 import io.balsa.mapreduce.samples.LabWordCount;
@@ -159,7 +160,7 @@ final class JobTest {
     @Test
     void aPipeIsKeptAsAFile() throws Exception {
         final Path pipe = directory.resolve("pipe");
-        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        Launch.of("mkfifo", pipe).run().expect(0);
         final Thread writer = Thread.ofVirtual().start(() -> {
             try {
                 Files.writeString(pipe, "one two\n");
@@ -179,7 +180,7 @@ final class JobTest {
     @Test
     void aPipeThatIsRefusedLeavesNoCopy() throws Exception {
         final Path pipe = directory.resolve("pipe");
-        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        Launch.of("mkfifo", pipe).run().expect(0);
         final Job job = new WordCount().define(Map.of()).input(pipe.toString()).output(directory.resolve("out"));
         for (final Executable run : List.<Executable>of(() -> MapReduce.runSequentially(job),
             () -> MapReduce.runInMemory(job, OutputStream.nullOutputStream()))) {
@@ -199,8 +200,7 @@ final class JobTest {
     @Test
     void aNameThatIsNoTextIsRefusedAtOnce() throws Exception {
         final Path in = Files.createDirectories(directory.resolve("names"));
-        assertEquals(0, new ProcessBuilder("bash", "-c", "echo x >$'caf\\351.txt'").directory(in.toFile()).start()
-            .waitFor());
+        Launch.of("bash", "-c", "echo x >$'caf\\351.txt'").in(in).run().expect(0);
         assertTrue(assertThrows(InvalidJobException.class,
             () -> splits(new WordCount().define(Map.of()).input(in + "/*"))).getMessage().contains("a name in UTF-8"));
     }

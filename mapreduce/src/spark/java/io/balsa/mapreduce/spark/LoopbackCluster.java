@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.balsa.harness.Children;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.Texts;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -31,51 +32,44 @@ final class LoopbackCluster implements AutoCloseable {
     static final String QUICK = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String MASTER = "master.Master";
+    private static final String WORKER = "worker.Worker";
 
     private final Path directory;
-    private final List<Process> daemons = new ArrayList<>();
+    private final Children daemons;
     private MiniDFSCluster hdfs;
     private String master;
 
     LoopbackCluster(Path directory) {
         this.directory = directory;
+        daemons = new Children(directory);
     }
 
     void start() throws Exception {
-        final Path masterLog = daemon("master.Master");
+        daemon(MASTER);
         final Configuration settings = new Configuration();
         settings.set("dfs.datanode.hostname", HOST);
         settings.setLong("dfs.namenode.fs-limits.min-block-size", 0);
         settings.setLong("dfs.blocksize", 100 << 10); // splits begin and end inside blocks
         hdfs = new MiniDFSCluster.Builder(settings, directory.resolve("hdfs").toFile()).build();
-        master = awaitLine(masterLog, "Starting Spark master at (spark://\\S+)").group(1);
-        awaitLine(daemon("worker.Worker", "--cores", "4", "--memory", "2g", "--work-dir",
-            workerFolder().resolve("work").toString(), master), "Successfully registered");
+        master = awaitLine(MASTER, "Starting Spark master at (spark://\\S+)").group(1);
+        daemon(WORKER, "--cores", 4, "--memory", "2g", "--work-dir", workerFolder().resolve("work"), master);
+        awaitLine(WORKER, "Successfully registered");
     }
 
-    private Path daemon(String name, String... more) throws IOException {
-        final List<String> command =
-            new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx256m"));
-        command.addAll(List.of(QUICK.split(" ")));
-        command.addAll(List.of("-Dspark.master.rest.enabled=false", "-cp", System.getenv("SPARK_HOME") + "/jars/*",
-            "org.apache.spark.deploy." + name, "--host", HOST, "--port", "0", "--webui-port", "0"));
-        command.addAll(List.of(more));
-        final Path log = directory.resolve(name + ".log");
-        final ProcessBuilder builder =
-            new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-        builder.environment().putAll(Map.of("SPARK_LOCAL_IP", HOST, "SPARK_SCALA_VERSION", "2.13",
-            "JAVA_HOME", System.getProperty("java.home"),
-            "SPARK_LOCAL_DIRS", workerFolder().resolve("disk1") + "," + workerFolder().resolve("disk2")));
-        daemons.add(builder.start());
-        return log;
+    private void daemon(String name, Object... more) throws IOException {
+        daemons.start(name, Launch.of(Jvm.JAVA, "-Xmx256m").with(List.of(QUICK.split(" ")))
+            .with("-Dspark.master.rest.enabled=false", "-cp", System.getenv("SPARK_HOME") + "/jars/*",
+                "org.apache.spark.deploy." + name, "--host", HOST, "--port", 0, "--webui-port", 0)
+            .with(more).variables(Map.of("SPARK_LOCAL_IP", HOST, "SPARK_SCALA_VERSION", "2.13", "JAVA_HOME", Jvm.HOME,
+                "SPARK_LOCAL_DIRS", workerFolder().resolve("disk1") + "," + workerFolder().resolve("disk2"))));
     }
 
-    private Matcher awaitLine(Path log, String pattern) throws Exception {
+    private Matcher awaitLine(String name, String pattern) throws Exception {
         final Matcher line = Pattern.compile(pattern).matcher("");
-        await(log.getFileName() + " says " + pattern, () -> {
-            final String text = Files.readString(log);
-            assertTrue(daemons.stream().allMatch(Process::isAlive), text);
-            return line.reset(text).find();
+        await(name + " says " + pattern, () -> {
+            assertTrue(daemons.get(MASTER).isAlive() && daemons.get(name).isAlive(), daemons::logs);
+            return line.reset(daemons.log(name)).find();
         });
         return line;
     }
@@ -132,11 +126,7 @@ final class LoopbackCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (final Process daemon : daemons) {
-            final List<ProcessHandle> executors = daemon.descendants().toList();
-            daemon.destroyForcibly().onExit().join();
-            executors.forEach(ProcessHandle::destroyForcibly);
-        }
+        daemons.close();
         if (hdfs != null) {
             hdfs.close();
         }

@@ -27,6 +27,9 @@ import java.util.zip.ZipEntry;
 
 import com.github.luben.zstd.Zstd;
 import example.Tally;
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
@@ -314,7 +317,7 @@ final class SparkClusterIT {
     }
 
     /** Starts {@code mr run} with all settings in Spark's files: only Hadoop's file there knows the name node. */
-    private Process mr(String... arguments) throws IOException {
+    private Child mr(String... arguments) throws IOException {
         final Path conf = Files.createDirectories(directory.resolve("conf"));
         final Path hadoop = Files.createDirectories(directory.resolve("hadoop"));
         final List<String> defaults = new ArrayList<>(List.of("spark.jars " + jar, "spark.driver.memory 512",
@@ -325,14 +328,11 @@ final class SparkClusterIT {
         Files.writeString(conf.resolve("spark-env.sh"), "HADOOP_CONF_DIR='" + hadoop + "'\n");
         Files.writeString(hadoop.resolve("core-site.xml"), "<configuration><property><name>fs.defaultFS</name><value>"
             + cluster.uri("") + "</value></property></configuration>");
-        final List<String> command = new ArrayList<>(List.of(Path.of("bin/mr").toAbsolutePath().toString(), "run",
-            Tally.class.getName(), "--engine", "spark", "--jar", "hdfs:///tally.jar", "--reduces", "" + REDUCES));
-        command.addAll(List.of(arguments));
-        final ProcessBuilder shell = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true)
-            .redirectInput(shared.resolve("two").toFile()).redirectOutput(directory.resolve("said").toFile());
-        shell.environment().putAll(Map.of("MR_JAVA", System.getProperty("java.home") + "/bin/java",
-            "SPARK_CONF_DIR", conf.toString(), "SPARK_LOCAL_IP", LoopbackCluster.HOST));
-        return shell.start();
+        return Launch.of(Path.of("bin/mr").toAbsolutePath(), "run", Tally.class.getName(), "--engine", "spark", "--jar",
+            "hdfs:///tally.jar", "--reduces", REDUCES).with(List.of(arguments)).in(directory)
+            .variable("MR_JAVA", Jvm.JAVA).variable("SPARK_CONF_DIR", conf)
+            .variable("SPARK_LOCAL_IP", LoopbackCluster.HOST).inputFrom(shared.resolve("two"))
+            .outputTo(directory.resolve("said")).start();
     }
 
     private String said() throws IOException {
@@ -341,12 +341,9 @@ final class SparkClusterIT {
 
     @Test
     void theShellHeedsTheFilesOfSparkAndHadoop() throws Exception {
-        final Process mr = mr("--input", "-", "--input", "hdfs:///two", "--out", "hdfs:///shell", "-D",
-            "jarBelow=" + cluster.workerFolder());
-        try {
-            assertEquals(0, mr.waitFor(), said());
-        } finally {
-            mr.destroyForcibly();
+        try (Child mr = mr("--input", "-", "--input", "hdfs:///two", "--out", "hdfs:///shell", "-D",
+            "jarBelow=" + cluster.workerFolder())) {
+            assertEquals(0, mr.awaitExit(), said());
         }
         assertTrue(said().lines().allMatch(line -> line.startsWith("mr: ")), said());
         assertTrue(said().contains("2 files and 8 bytes read"), said());
@@ -361,16 +358,13 @@ final class SparkClusterIT {
 
     @Test
     void aSignalRemovesWhatTasksHaveUploaded() throws Exception {
-        final Process mr = mr("--input", "hdfs:///two", "--out", "hdfs:///stopped", "-D", "fail=b", "-D",
-            "reduceGate=" + directory.resolve("gate"));
-        try {
+        try (Child mr = mr("--input", "hdfs:///two", "--out", "hdfs:///stopped", "-D", "fail=b", "-D",
+            "reduceGate=" + directory.resolve("gate"))) {
             await("a reduce waits", () -> !mr.isAlive() || Files.exists(directory.resolve("gate.reached")));
             assertTrue(mr.isAlive(), said());
             await("another has uploaded", () -> cluster.files().getContentSummary(path("/stopped")).getLength() > 0);
-            mr.destroy();
-            assertNotEquals(0, mr.waitFor());
-        } finally {
-            mr.destroyForcibly();
+            mr.terminate();
+            assertNotEquals(0, mr.awaitExit());
         }
         assertEquals(List.of("mr: told to stop: the job is cancelled, and what it wrote is removed"),
             said().lines().toList());

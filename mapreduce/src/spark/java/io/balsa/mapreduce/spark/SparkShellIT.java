@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Exit;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.Texts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,45 +27,35 @@ final class SparkShellIT {
     private Path directory;
     private Path launcher = Path.of("bin/mr");
 
-    private record Said(int status, String err) {
-    }
-
     @BeforeEach
     void writeTexts() throws Exception {
         Texts.write(directory.resolve("texts"), 7, 4, 5_000);
     }
 
-    private Said mr(Map<String, String> environment, String out, String... more) throws Exception {
-        final List<String> command = new ArrayList<>(List.of(launcher.toAbsolutePath().toString(), "run"));
-        command.addAll(List.of(more));
-        command.addAll(List.of("--input", directory + "/texts/*", "--out", directory.resolve(out).toString()));
-        final Path err = directory.resolve("err");
-        final ProcessBuilder shell = new ProcessBuilder(command).redirectError(err.toFile())
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        shell.environment().put("MR_JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        shell.environment().putAll(environment);
-        final int status = shell.start().waitFor();
-        return new Said(status, Files.readString(err, StandardCharsets.UTF_8));
+    private Exit mr(Map<String, String> environment, String out, String... more) throws Exception {
+        return Launch.of(launcher.toAbsolutePath(), "run").with(List.of(more))
+            .with("--input", directory + "/texts/*", "--out", directory.resolve(out)).variable("MR_JAVA", Jvm.JAVA)
+            .variables(environment).errorsApart().run();
     }
 
     @Test
     void theSameClassLeavesTheSameNamesAndBytes() throws Exception {
-        final Said here = mr(Map.of(), "local", "indexer");
-        assertEquals(0, here.status, here.err);
-        final Said there = mr(Map.of(), "spark-out", "indexer", "--engine", "spark", "--master", "local[2]",
+        final Exit here = mr(Map.of(), "local", "indexer");
+        assertEquals(0, here.status(), here.errors());
+        final Exit there = mr(Map.of(), "spark-out", "indexer", "--engine", "spark", "--master", "local[2]",
             "--conf", "spark.local.dir=" + directory.resolve("spark"));
-        assertEquals(0, there.status, there.err);
-        assertTrue(there.err.contains("is done on spark"), there.err);
-        assertEquals(1, there.err.lines().count(), there.err);
+        assertEquals(0, there.status(), there.errors());
+        assertTrue(there.errors().contains("is done on spark"), there.errors());
+        assertEquals(1, there.errors().lines().count(), there.errors());
         assertEquals(Texts.contents(directory.resolve("local")), Texts.contents(directory.resolve("spark-out")));
     }
 
     @Test
     void withoutSparkOneLineSaysWhatToDo() throws Exception {
-        final Said said = mr(Map.of("SPARK_HOME", directory.toString()), "out", "wc", "--engine", "spark");
-        assertEquals(4, said.status, said.err);
-        assertEquals(1, said.err.lines().count(), said.err);
-        assertTrue(said.err.contains("SPARK_HOME"), said.err);
+        final Exit said = mr(Map.of("SPARK_HOME", directory.toString()), "out", "wc", "--engine", "spark");
+        assertEquals(4, said.status(), said.errors());
+        assertEquals(1, said.errors().lines().count(), said.errors());
+        assertTrue(said.errors().contains("SPARK_HOME"), said.errors());
         assertFalse(Files.exists(directory.resolve("out")));
     }
 
@@ -79,9 +71,10 @@ final class SparkShellIT {
             Files.copy(shared, lib.resolve(shared.getFileName()));
         }
         launcher = mr;
-        final Said said = mr(Map.of("SPARK_HOME", ""), "out", "wc", "--engine", "spark");
-        assertEquals(4, said.status, said.err);
-        assertTrue(said.err.endsWith("set SPARK_HOME to a Spark 4, whose jars are in its folder jars\n"), said.err);
+        final Exit said = mr(Map.of("SPARK_HOME", ""), "out", "wc", "--engine", "spark");
+        assertEquals(4, said.status(), said.errors());
+        assertTrue(said.errors().endsWith("set SPARK_HOME to a Spark 4, whose jars are in its folder jars\n"),
+            said.errors());
     }
 
     @Test
@@ -90,11 +83,11 @@ final class SparkShellIT {
                 List.of("--task-timeout", "1m"), List.of("--memory", "256m"))) {
             final List<String> command = new ArrayList<>(List.of("wc", "--engine", "spark"));
             command.addAll(option);
-            final Said said = mr(Map.of(), "out", command.toArray(String[]::new));
-            assertEquals(2, said.status, said.err);
-            assertEquals(1, said.err.lines().count(), said.err);
+            final Exit said = mr(Map.of(), "out", command.toArray(String[]::new));
+            assertEquals(2, said.status(), said.errors());
+            assertEquals(1, said.errors().lines().count(), said.errors());
             final String name = option.get(0).substring(2).replace("task-timeout", "taskTimeout");
-            assertTrue(said.err.contains(name), said.err);
+            assertTrue(said.errors().contains(name), said.errors());
         }
     }
 }

@@ -1,8 +1,5 @@
 package io.balsa.mapreduce.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,10 +12,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.jar.JarOutputStream;
 import java.util.zip.ZipEntry;
+
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 
 /** {@code mapreduce/bin/mr} as a user runs it: a process of its own, from the jar that was built. */
 final class Mr implements AutoCloseable {
@@ -27,19 +28,15 @@ final class Mr implements AutoCloseable {
 
     private final Path out;
     private final Path err;
-    private final Process process;
+    private final Child process;
+    private final Poll poll = new Poll(Duration.ofMillis(20), this::err);
     private final Set<ProcessHandle> workers = new HashSet<>();
 
     private Mr(Path dir, Map<String, String> variables, String... arguments) throws IOException {
         out = Files.createTempFile(dir, "mr", ".out");
         err = Files.createTempFile(dir, "mr", ".err");
-        final List<String> command = new ArrayList<>(List.of("bin/mr"));
-        command.addAll(Arrays.asList(arguments));
-        final ProcessBuilder builder =
-            new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
-        builder.environment().put("MR_JAVA", System.getProperty("java.home") + "/bin/java");
-        builder.environment().putAll(variables);
-        process = builder.start();
+        process = Launch.of("bin/mr").with(List.of(arguments)).variable("MR_JAVA", Jvm.JAVA).variables(variables)
+            .outputTo(out).errorsTo(err).start();
     }
 
     /** @param dir where its words are kept */
@@ -75,36 +72,34 @@ final class Mr implements AutoCloseable {
     }
 
     boolean isAlive() {
-        lookAtWorkers();
+        noteWorkers();
         return process.isAlive();
     }
 
     /** Returns its exit status. */
-    int awaitEnd() throws InterruptedException {
+    int awaitEnd() {
         await(() -> !isAlive(), "it has not ended");
-        return process.exitValue();
+        return process.status();
     }
 
-    void await(BooleanSupplier condition, String otherwise) throws InterruptedException {
-        final long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, () -> otherwise + "; it said " + err());
-            lookAtWorkers();
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+    void await(BooleanSupplier condition, String otherwise) {
+        poll.until(() -> {
+            noteWorkers();
+            return condition.getAsBoolean();
+        }, LIMIT, otherwise);
     }
 
     void signal(String name) throws Exception {
-        assertEquals(0, new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor());
+        process.signal(name);
     }
 
     /** Sends SIGTERM; it may have ended already. */
     void terminate() {
-        process.destroy();
+        process.terminate();
     }
 
     int status() {
-        return process.exitValue();
+        return process.status();
     }
 
     /** Whether a worker process lives that it has started. */
@@ -117,7 +112,7 @@ final class Mr implements AutoCloseable {
         return workers.size();
     }
 
-    private void lookAtWorkers() {
+    private void noteWorkers() {
         process.descendants().filter(each -> each.info().commandLine().orElse("").contains(" worker "))
             .forEach(workers::add);
     }
@@ -132,8 +127,7 @@ final class Mr implements AutoCloseable {
 
     @Override
     public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 
     private static String read(Path file) {

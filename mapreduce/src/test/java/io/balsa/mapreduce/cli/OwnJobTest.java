@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import example.Probe;
+import io.balsa.harness.Jvm;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.ProbeJar;
@@ -59,15 +60,12 @@ final class OwnJobTest {
     @Test
     void itIsLoadedOnceAndItsLogIsSeen() throws Exception {
         final Path temporary = Files.createDirectory(dir.resolve("tmp"));
-        final Process mr = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-Djava.io.tmpdir=" + temporary,
-            "-cp", System.getProperty("java.class.path"), Main.class.getName(), "run", Probe.class.getName(),
-            "--jar", ProbeJar.write(dir.resolve("job.jar"), "first", "none").toUri().toString(),
-            "--input", Files.writeString(dir.resolve("in"), "defined\nlog\n").toString(), "--out", dir + "/out")
-            .redirectErrorStream(true).redirectOutput(dir.resolve("said").toFile()).start();
-        final int status = mr.waitFor();
-        final String said = Files.readString(dir.resolve("said"));
-        assertEquals(0, status, said);
+        final String said = Jvm.withoutFlags(Main.class, "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+            "-Djava.io.tmpdir=" + temporary)
+            .with("run", Probe.class.getName(), "--jar",
+                ProbeJar.write(dir.resolve("job.jar"), "first", "none").toUri(),
+                "--input", Files.writeString(dir.resolve("in"), "defined\nlog\n"), "--out", dir + "/out")
+            .run().expect(0).output();
         assertEquals("defined here: true 1\nlogged 1\n", Files.readString(dir.resolve("out/mr-out-0")));
         assertTrue(said.contains("""
             INFO example.Probe: through SLF4J

@@ -12,11 +12,12 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 import example.Probe;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,12 +77,8 @@ final class JobLoaderTest {
     }
 
     private void run(String tool, String arguments) throws Exception {
-        final Process process = new ProcessBuilder(Stream.concat(
-            Stream.of(System.getProperty("java.home") + "/bin/" + tool, "-J-XX:TieredStopAtLevel=1"),
-            Stream.of(("-keystore keys -storepass secret " + arguments).split(" "))).toList())
-            .directory(dir.toFile()).redirectErrorStream(true).start();
-        final String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), said);
+        Launch.of(Jvm.tool(tool), "-J" + Jvm.QUICK_START, "-keystore", "keys", "-storepass", "secret")
+            .with(List.of(arguments.split(" "))).in(dir).run().expect(0);
     }
 
     @Test

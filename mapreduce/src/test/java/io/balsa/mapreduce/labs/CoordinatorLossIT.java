@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.harness.Child;
 import io.balsa.mapreduce.coordinator.DyingCoordinator;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +67,7 @@ final class CoordinatorLossIT {
     void allThreeKilledAndRestartedResumeTheJob() throws Exception {
         try (LabService service = new LabService(dir, 3)) {
             service.startCoordinators();
-            final List<Process> workers = service.startWorkers(2);
+            final List<Child> workers = service.startWorkers(2);
             final long job = service.submit(LabApps.jobCount(service.marks()));
             service.await(() -> service.look(job).map().done() >= 2, LIMIT, "no two maps are done");
             for (int id = 0; id < 3; id++) {
@@ -77,7 +78,7 @@ final class CoordinatorLossIT {
             service.awaitCoordinators(LIMIT);
             assertEquals(List.of("a 8"), service.lines());
             service.awaitWorkers(Duration.ofSeconds(20));
-            workers.forEach(worker -> assertEquals(0, worker.exitValue()));
+            workers.forEach(worker -> assertEquals(0, worker.status()));
         }
     }
 
@@ -106,7 +107,7 @@ final class CoordinatorLossIT {
     }
 
     private LabService dyingAt(String point) throws Exception {
-        return new LabService(dir, 3, DyingCoordinator.class.getName(), "--stop-at", point, "--mark",
+        return new LabService(dir, 3, DyingCoordinator.class, "--stop-at", point, "--mark",
             mark().toString());
     }
 
@@ -118,7 +119,7 @@ final class CoordinatorLossIT {
 
     private static void workersEndedWell(LabService service) throws InterruptedException {
         service.awaitWorkers(Duration.ofSeconds(20));
-        service.workers().forEach(worker -> assertEquals(0, worker.exitValue(), service.messages()));
+        service.workers().forEach(worker -> assertEquals(0, worker.status(), service.messages()));
     }
 
     private Path mark() {

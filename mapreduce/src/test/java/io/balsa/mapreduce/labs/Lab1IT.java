@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.harness.Child;
 import io.balsa.mapreduce.cli.Main;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.AfterAll;
@@ -44,7 +45,7 @@ final class Lab1IT {
 
         @BeforeAll
         void start(@TempDir(factory = MemoryDir.class) Path shared) throws Exception {
-            service = new LabService(shared, 1, Main.class.getName());
+            service = new LabService(shared, 1, Main.class);
             service.startCoordinators();
             service.startWorkers(2);
         }
@@ -89,7 +90,7 @@ final class Lab1IT {
     void whenAnyProcessEndsTheOutputIsFinal() throws Exception {
         try (LabService service = new LabService(dir, 1)) {
             service.startCoordinators();
-            final List<Process> workers = service.startWorkers(3);
+            final List<Child> workers = service.startWorkers(3);
             service.submit(LabApps.earlyExit());
             service.await(() -> service.coordinatorsLeft() == 0 || workers.stream().anyMatch(each -> !each.isAlive()),
                 LIMIT, "nobody has ended");
@@ -105,7 +106,7 @@ final class Lab1IT {
     @Test
     @Timeout(240)
     void workersThatCrashAndDawdleCostTimeAndNothingElse() throws Exception {
-        try (LabService service = new LabService(dir, 1, Main.class.getName(), "--lab", "--lease", "2s")) {
+        try (LabService service = new LabService(dir, 1, Main.class, "--lab", "--lease", "2s")) {
             service.startCoordinators();
             service.submit(LabApps.crash(true));
             final List<CompletableFuture<Void>> keepers = service.startWorkers(4).stream()
@@ -117,10 +118,10 @@ final class Lab1IT {
         }
     }
 
-    private static void keep(Process first, LabService service) {
+    private static void keep(Child first, LabService service) {
         try {
-            Process worker = first;
-            while (worker.waitFor() != 0 && service.coordinatorsLeft() > 0) {
+            Child worker = first;
+            while (worker.awaitExit() != 0 && service.coordinatorsLeft() > 0) {
                 synchronized (service) {
                     worker = service.startWorker();
                 }

@@ -8,15 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Children;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.cli.Main;
@@ -38,10 +40,12 @@ final class LabService implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
     private final Path dir;
-    private final Process[] coordinators;
-    private final List<Process> workers = new ArrayList<>();
+    private final Children processes;
+    private final Poll poll = new Poll(Duration.ofMillis(50), this::messages);
+    private final Child[] coordinators;
+    private final List<Child> workers = new ArrayList<>();
     private final int firstPort;
-    private final String mainClass;
+    private final Class<?> mainClass;
     private final List<String> more;
     private RemoteCoordination coordination;
 
@@ -49,9 +53,10 @@ final class LabService implements AutoCloseable {
      * @param mainClass of coordinators: the command line's own, or one that does something to itself first
      * @param more      options of theirs; with {@code --lab} among them the service ends with its jobs
      */
-    LabService(Path dir, int coordinators, String mainClass, String... more) throws IOException {
+    LabService(Path dir, int coordinators, Class<?> mainClass, String... more) throws IOException {
         this.dir = dir;
-        this.coordinators = new Process[coordinators];
+        this.processes = new Children(dir);
+        this.coordinators = new Child[coordinators];
         this.mainClass = mainClass;
         this.more = List.of(more);
         firstPort = FreePorts.neighbours(3 * coordinators);
@@ -62,7 +67,7 @@ final class LabService implements AutoCloseable {
 
     /** One that ends with its jobs. */
     LabService(Path dir, int coordinators) throws IOException {
-        this(dir, coordinators, Main.class.getName(), "--lab");
+        this(dir, coordinators, Main.class, "--lab");
     }
 
     /** Where tasks leave what others are to see. */
@@ -75,7 +80,7 @@ final class LabService implements AutoCloseable {
     }
 
     /** Returns when all serve: how long processes take to start is no test's matter. */
-    void startCoordinators() throws IOException, InterruptedException {
+    void startCoordinators() throws IOException {
         final int before = timesTheyServed();
         for (int id = 0; id < coordinators.length; id++) {
             startCoordinator(id);
@@ -99,27 +104,27 @@ final class LabService implements AutoCloseable {
     }
 
     /** {@code kill -9}; returns when it is gone. */
-    void killCoordinator(int id) throws InterruptedException {
-        coordinators[id].destroyForcibly().waitFor();
+    void killCoordinator(int id) {
+        coordinators[id].kill();
     }
 
     int coordinatorsLeft() {
-        return (int) Stream.of(coordinators).filter(Process::isAlive).count();
+        return (int) Stream.of(coordinators).filter(Child::isAlive).count();
     }
 
-    Process startWorker() throws IOException {
+    Child startWorker() throws IOException {
         return startWorker("60s");
     }
 
     /** @param patience how long it looks for a coordinator that answers */
-    Process startWorker(String patience) throws IOException {
-        final Process worker = start("w" + workers.size(), Main.class.getName(), List.of("worker", "--coordinators",
+    Child startWorker(String patience) throws IOException {
+        final Child worker = start("w" + workers.size(), Main.class, List.of("worker", "--coordinators",
             links(), "--slots", "1", "--patience", patience));
         workers.add(worker);
         return worker;
     }
 
-    List<Process> startWorkers(int count) throws IOException {
+    List<Child> startWorkers(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             startWorker();
         }
@@ -127,7 +132,7 @@ final class LabService implements AutoCloseable {
     }
 
     /** All that were started. */
-    List<Process> workers() {
+    List<Child> workers() {
         return workers;
     }
 
@@ -161,23 +166,16 @@ final class LabService implements AutoCloseable {
     }
 
     /** Waits for the coordinators' own end, which is when outputs must be what they stay. */
-    void awaitCoordinators(Duration timeout) throws InterruptedException {
+    void awaitCoordinators(Duration timeout) {
         await(() -> coordinatorsLeft() == 0, timeout, "the coordinators have not ended");
     }
 
-    void awaitWorkers(Duration timeout) throws InterruptedException {
-        await(() -> workers.stream().noneMatch(Process::isAlive), timeout, "the workers have not ended");
+    void awaitWorkers(Duration timeout) {
+        await(() -> workers.stream().noneMatch(Child::isAlive), timeout, "the workers have not ended");
     }
 
-    void await(BooleanSupplier condition, Duration timeout, String otherwise) throws InterruptedException {
-        final long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError(
-                    otherwise + " within " + timeout.toSeconds() + " s; they said:\n" + messages());
-            }
-            TimeUnit.MILLISECONDS.sleep(50); // what waits must not take the processors from what it waits for
-        }
+    void await(BooleanSupplier condition, Duration timeout, String otherwise) {
+        poll.until(condition, timeout, otherwise);
     }
 
     /** All lines of all outputs, sorted, as the course's tester compares them. */
@@ -211,15 +209,7 @@ final class LabService implements AutoCloseable {
 
     /** Everything that the processes wrote, for a failed assertion. */
     String messages() {
-        try (Stream<Path> files = Files.list(dir)) {
-            final StringBuilder all = new StringBuilder();
-            for (final Path file : files.filter(each -> each.toString().endsWith(".log")).sorted().toList()) {
-                all.append("--- ").append(file.getFileName()).append('\n').append(Files.readString(file));
-            }
-            return all.toString();
-        } catch (IOException e) {
-            return e.toString();
-        }
+        return processes.logs();
     }
 
     @Override
@@ -227,10 +217,7 @@ final class LabService implements AutoCloseable {
         if (coordination != null) {
             coordination.close();
         }
-        for (final Process process : Stream.concat(workers.stream(), Arrays.stream(coordinators))
-            .filter(each -> each != null).toList()) {
-            process.destroyForcibly().onExit().join();
-        }
+        processes.close();
         NodeBuffers.remove(firstPort, 2 * coordinators.length);
     }
 
@@ -241,14 +228,10 @@ final class LabService implements AutoCloseable {
         return new JobClient(coordination);
     }
 
-    private Process start(String name, String main, List<String> arguments) throws IOException {
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m", "-ea",
-            "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "@../engine/node/bin/jvm.args",
-            "-cp", System.getProperty("java.class.path"), main));
-        command.addAll(arguments);
-        return new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(dir.resolve(name + ".log").toFile())).start();
+    /** Starts a process. Its name gets the port, since a later service may use the same folder. */
+    private Child start(String name, Class<?> main, List<String> arguments) throws IOException {
+        return processes.start(name + "-" + firstPort,
+            Jvm.withFlags(main, "-Xmx128m", "-ea", "-XX:+UseSerialGC", "-XX:-UsePerfData").with(arguments));
     }
 
     /** Not that of another service that uses the same folders. */

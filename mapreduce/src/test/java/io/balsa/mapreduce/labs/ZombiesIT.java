@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.harness.Child;
 import io.balsa.mapreduce.cli.Main;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
@@ -28,19 +29,19 @@ final class ZombiesIT {
 
     @Test
     void aWorkerStoppedForLongerThanALeaseComesTooLate() throws Exception {
-        try (LabService service = new LabService(dir, 1, Main.class.getName(), "--lab", "--lease", "4s")) {
+        try (LabService service = new LabService(dir, 1, Main.class, "--lab", "--lease", "4s")) {
             service.startCoordinators();
-            final Process zombie = service.startWorker("2s");
+            final Child zombie = service.startWorker("2s");
             service.submit(LabApps.jobCount(service.marks()));
             service.await(() -> service.marks().toFile().list().length > 0, LIMIT, "it has begun no map");
-            signal("STOP", zombie);
+            zombie.signal("STOP");
             service.startWorkers(2);
             final List<String> atEnd = finish(service); // not before the lease of the zombie's map has run out
-            signal("CONT", zombie);
+            zombie.signal("CONT");
             service.awaitWorkers(LIMIT);
             assertEquals(List.of("a 9"), atEnd, "its map was run once more, and nothing else");
             assertEquals(atEnd, service.lines());
-            assertEquals(3, zombie.exitValue(), "nobody was left to tell it");
+            assertEquals(3, zombie.status(), "nobody was left to tell it");
             assertTrue(service.messages().contains("has answered for 2 s"), service::messages);
         }
     }
@@ -48,12 +49,12 @@ final class ZombiesIT {
     /** {@code TasksTest} has what keeps them apart: all that a task writes bears job, task and attempt. */
     @Test
     void aZombieOfAnEarlierJobDoesNotTouchALaterOnesOutput() throws Exception {
-        try (LabService service = new LabService(dir, 1, Main.class.getName(), "--lab", "--lease", "4s")) {
+        try (LabService service = new LabService(dir, 1, Main.class, "--lab", "--lease", "4s")) {
             service.startCoordinators();
-            final Process zombie = service.startWorker("5s");
+            final Child zombie = service.startWorker("5s");
             final long job = service.submit(LabApps.earlyExit());
             service.await(() -> service.look(job).reduce().running() > 0, LIMIT, "it has no reduce");
-            signal("STOP", zombie);
+            zombie.signal("STOP");
             service.startWorkers(1);
             finish(service);
             try (LabService later = new LabService(dir, 1)) { // same folders, another service, another job
@@ -62,7 +63,7 @@ final class ZombiesIT {
                 later.submit(LabApps.wc());
                 later.awaitCoordinators(LIMIT);
                 final List<String> atEnd = later.lines();
-                signal("CONT", zombie);
+                zombie.signal("CONT");
                 service.awaitWorkers(LIMIT); // it ends its task, and asks whoever is there
                 assertEquals(later.sequentially(LabApps.wc()), atEnd);
                 assertEquals(atEnd, later.lines());
@@ -73,9 +74,5 @@ final class ZombiesIT {
     private static List<String> finish(LabService service) throws InterruptedException {
         service.awaitCoordinators(LIMIT);
         return service.lines();
-    }
-
-    private static void signal(String name, Process process) throws Exception {
-        assertEquals(0, new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor());
     }
 }

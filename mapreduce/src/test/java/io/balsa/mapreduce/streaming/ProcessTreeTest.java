@@ -14,6 +14,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
@@ -135,10 +138,9 @@ final class ProcessTreeTest {
     @Test
     void anOlderProcessThatHoldsStderrIsLeftAlone() throws Exception {
         assumeTrue(ProcessEntry.AVAILABLE);
-        assertEquals(0, new ProcessBuilder("mkfifo", "ask", "answer").directory(dir.toFile()).start().waitFor());
-        final Process server = new ProcessBuilder("sh", "-c",
-            "read pid <ask; exec 3>/proc/$pid/fd/2; echo >answer; exec sleep 600").directory(dir.toFile()).start();
-        try {
+        Launch.of("mkfifo", "ask", "answer").in(dir).run().expect(0);
+        try (Child server = Launch.of("sh", "-c", "read pid <ask; exec 3>/proc/$pid/fd/2; echo >answer; exec sleep 600")
+            .in(dir).start()) {
             final long started = ProcessEntry.read(server.pid()).orElseThrow().started();
             while (startOfANewProcess() <= started) {
                 Thread.onSpinWait(); // the system counts in hundredths of a second
@@ -146,17 +148,12 @@ final class ProcessTreeTest {
             final JobResult result = MapReduce.run(job("cd " + dir + "; echo $$ >ask; read _ <answer; cat"));
             assertEquals("a\t\n", Files.readString(result.outputs().getFirst()));
             assertTrue(server.isAlive());
-        } finally {
-            server.destroyForcibly();
         }
     }
 
     private static long startOfANewProcess() throws IOException {
-        final Process cat = new ProcessBuilder("cat").start();
-        try {
+        try (Child cat = Launch.of("cat").start()) {
             return ProcessEntry.read(cat.pid()).orElseThrow().started();
-        } finally {
-            cat.destroyForcibly();
         }
     }
 
@@ -230,18 +227,14 @@ final class ProcessTreeTest {
 
     @Test
     void whenTheWorkerIsKilled() throws Exception {
-        final ProcessBuilder builder = new ProcessBuilder(System.getProperty("java.home") + "/bin/java",
-            "-XX:TieredStopAtLevel=1", "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-cp", System.getProperty("java.class.path"), Main.class.getName(), "run",
-            "--mapper", "env >\"$list.env\"\n" + FAMILY, "-D", "list=" + dir + "/list",
-            "--input", Files.writeString(dir.resolve("in"), "a\n").toString(), "--out", dir + "/out")
-            .redirectErrorStream(true).redirectOutput(dir.resolve("said").toFile());
-        ClusterKey.generate().exportTo(builder.environment());
-        final Process mr = builder.start();
+        final Child mr = Jvm.withoutFlags(Main.class, "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED")
+            .with("run", "--mapper", "env >\"$list.env\"\n" + FAMILY, "-D", "list=" + dir + "/list",
+                "--input", Files.writeString(dir.resolve("in"), "a\n"), "--out", dir + "/out")
+            .environment(ClusterKey.generate()::exportTo).outputTo(dir.resolve("said")).start();
         try {
             awaitList();
         } finally {
-            mr.destroyForcibly().waitFor();
+            mr.kill(); // it alone: its commands must end by themselves
         }
         awaitNothingLeft();
         assertFalse(Files.readString(dir.resolve("list.env")).contains(ClusterKey.VARIABLE));

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Launch;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
@@ -67,7 +68,7 @@ final class StreamingTest {
     }
 
     static void assumeProgram(String name) throws Exception {
-        assumeTrue(new ProcessBuilder("sh", "-c", "command -v " + name).start().waitFor() == 0, name + " is missing");
+        assumeTrue(Launch.of("sh", "-c", "command -v " + name).succeeds(), name + " is missing");
     }
 
     @Test
