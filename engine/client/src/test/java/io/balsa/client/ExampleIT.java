@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -124,29 +127,21 @@ class ExampleIT {
     }
 
     private String maven(String... arguments) throws IOException, InterruptedException {
-        final List<String> command = new ArrayList<>(
-            List.of(System.getProperty("outer.maven") + "/bin/mvn", "-B", "-Dmaven.repo.local=" + repository));
-        command.addAll(List.of(arguments));
+        final Launch maven = Launch.of(System.getProperty("outer.maven") + "/bin/mvn", "-B",
+            "-Dmaven.repo.local=" + repository).with(List.of(arguments)).in(project).variable("JAVA_HOME", Jvm.HOME)
+            .variable("JDK_JAVA_OPTIONS", Jvm.QUICK_START + " " + System.getProperty("outer.trust"));
         if ("offline=true".equals(System.getProperty("outer.mode"))) {
-            command.add("--offline");
+            maven.with("--offline");
         }
         if (Files.isRegularFile(Path.of(System.getProperty("outer.settings", "")))) {
-            command.addAll(List.of("--settings", System.getProperty("outer.settings")));
+            maven.with("--settings", System.getProperty("outer.settings"));
         }
         final Path log = project.resolve("maven.log");
-        final ProcessBuilder builder = new ProcessBuilder(command).directory(project.toFile())
-            .redirectErrorStream(true).redirectOutput(log.toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 " + System.getProperty("outer.trust"));
-        final Process process = builder.start();
-        try {
-            final boolean succeeded = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;
+        try (Child build = maven.outputTo(log).start()) {
+            final boolean succeeded = build.endsWithin(Duration.ofMinutes(10)) && build.status() == 0;
             final String said = Files.readString(log);
             assertTrue(succeeded, said);
             return said;
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
         }
     }
 }

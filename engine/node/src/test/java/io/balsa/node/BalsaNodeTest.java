@@ -106,7 +106,7 @@ final class BalsaNodeTest {
     }
 
     @Test
-    void aPortInUseLeavesNothingOpenAndTheSameCallWorksOnceItIsFree() throws IOException {
+    void aPortInUseLeavesNothingOpenAndTheSameCallWorksOnceItIsFree() throws Exception {
         final BalsaNode node = BalsaNode.of(0, alone, dir(0)).bootstrap(true);
         final Endpoint own = Endpoint.parse(alone.get(0));
         try (DatagramSocket other = new DatagramSocket(new InetSocketAddress(own.host(), own.port()))) {
@@ -123,7 +123,7 @@ final class BalsaNodeTest {
     }
 
     @Test
-    void withoutTheJvmFlagsNothingIsFormattedAndTheFlagsAreNamed() throws IOException {
+    void withoutTheJvmFlagsNothingIsFormattedAndTheFlagsAreNamed() throws Exception {
         final String said = OneStart.inAnotherProcess(false, alone.get(0), dir(0));
         assertTrue(said.startsWith("RaftException"), said);
         assertTrue(said.contains("--add-opens java.base/jdk.internal.misc=ALL-UNNAMED"), said);

@@ -1,10 +1,8 @@
 package io.balsa.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -12,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.harness.Jvm;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -28,17 +27,9 @@ class FootprintTest {
 
     @Test
     @Tag("slow")
-    void aMemberIsLightCarriesItsGroupsNameAndNamesTheOptionThatItLacks() throws IOException {
-        final Process child = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "@bin/jvm.args", "-Xmx128m", "-XX:MaxDirectMemorySize=40m", "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0",
-            "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Members.class.getName(),
-            temp.toString()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        final List<String> lines;
-        try {
-            lines = child.inputReader(UTF_8).lines().toList();
-        } finally {
-            child.destroyForcibly();
-        }
+    void aMemberIsLightCarriesItsGroupsNameAndNamesTheOptionThatItLacks() throws Exception {
+        final List<String> lines = Jvm.withFlags(Members.class, "-Xmx128m", "-XX:MaxDirectMemorySize=40m",
+            "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0").with(temp).errorsApart().run().lines();
         System.out.println("heap, direct memory, threads, refusal: " + lines);
         assertEquals(4, lines.size(), lines::toString);
         assertTrue(Long.parseLong(lines.get(0)) < (11 << 20) / 3, "bytes of heap: " + lines.get(0));

@@ -1,6 +1,5 @@
 package io.balsa.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +15,8 @@ import java.util.Map;
 import java.util.spi.ToolProvider;
 
 import io.balsa.aeron.AeronTransport;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.RaftNode;
 import org.junit.jupiter.api.Tag;
@@ -85,17 +86,9 @@ class ModulePathTest {
         assertEquals(0, ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, arguments));
     }
 
-    private String run(String modulePath, List<String> flags) throws IOException {
-        final List<String> command = new ArrayList<>(
-            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1"));
-        command.addAll(flags);
-        command.addAll(List.of("-p", modulePath + File.pathSeparator + temp.resolve("shop"), "-m", "shop/shop.Main",
-            temp.resolve("data").toString()));
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try {
-            return new String(process.getInputStream().readAllBytes(), UTF_8);
-        } finally {
-            process.destroyForcibly();
-        }
+    private String run(String modulePath, List<String> flags) throws IOException, InterruptedException {
+        return Launch.of(Jvm.JAVA, Jvm.QUICK_START).with(flags).with("-p",
+            modulePath + File.pathSeparator + temp.resolve("shop"), "-m", "shop/shop.Main", temp.resolve("data")).run()
+            .output();
     }
 }

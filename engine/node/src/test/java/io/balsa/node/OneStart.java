@@ -1,11 +1,11 @@
 package io.balsa.node;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 
 /** A process that tries to start a member once. It ends by itself only if the attempt leaves no thread behind. */
 final class OneStart {
@@ -23,19 +23,10 @@ final class OneStart {
     }
 
     /** Returns what the process said, once it has ended. */
-    static String inAnotherProcess(boolean withFlags, String address, Path dir) throws IOException {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        if (withFlags) {
-            command.add("@bin/jvm.args");
-        }
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-            OneStart.class.getName(), address, dir.toString()));
-        final Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        try {
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        } finally {
-            process.destroyForcibly();
-        }
+    static String inAnotherProcess(boolean withFlags, String address, Path dir)
+        throws IOException, InterruptedException {
+        final Launch jvm =
+            withFlags ? Jvm.withFlags(OneStart.class, "-Xmx256m") : Jvm.withoutFlags(OneStart.class, "-Xmx256m");
+        return jvm.with(address, dir).errorsApart().run().output().strip();
     }
 }

@@ -1,19 +1,19 @@
 package io.balsa.raft;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -33,16 +33,11 @@ class ExitTest {
     @ParameterizedTest
     @EnumSource
     void theProcessEndsWithThatStatusAndTheFilesAreClosed(Where where) throws IOException, InterruptedException {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "@../node/bin/jvm.args", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-cp", System.getProperty("java.class.path"), Program.class.getName(), where.name())
-            .redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        try {
-            assertTrue(process.waitFor(20, TimeUnit.SECONDS), "it ends");
-            assertEquals("closed true", new String(process.getInputStream().readAllBytes(), UTF_8).strip());
-            assertEquals(STATUS, process.exitValue());
-        } finally {
-            process.destroyForcibly();
+        try (Child program =
+            Jvm.withFlags(Program.class, "-XX:+UseSerialGC").with(where).errorsTo(Redirect.DISCARD).start()) {
+            assertTrue(program.endsWithin(Duration.ofSeconds(20)), "it ends");
+            assertEquals(List.of("closed true"), program.output().lines().toList());
+            assertEquals(STATUS, program.status());
         }
     }
 
