@@ -37,8 +37,9 @@ public final class RealStore implements AutoCloseable {
             final ServerSocket clients = RespServer.bind(new HostPort("127.0.0.1", 0));
             final KvStateMachine machine = new KvStateMachine();
             final Storage storage = storageOf.apply(config.nodeId());
-            final RaftNode<KvReply> node = RaftNode.start(config.withAdvertise(address(clients.getLocalPort())),
-                storage, transportOf.apply(config.nodeId()), machine);
+            final RaftNode<KvReply> node = RaftNode.start(
+                config.toBuilder().advertise(address(clients.getLocalPort())).build(), storage,
+                transportOf.apply(config.nodeId()), machine);
             nodes.add(node);
             servers.add(RespServer.start(clients, Replica.of(node, storage), machine, RespServer.Settings.DEFAULT));
         }

@@ -125,8 +125,9 @@ class OlderDirectoryTest {
 
     private RaftAgent<Long> start(Path directory, int node) {
         final MmapStorage storage = MmapStorage.open(directory, Directories.SMALL);
-        final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.of(node, List.of(0, 1))
-            .withLimits(64, 64 << 10, 1 << 18, 64), storage, network.connect(node),
+        final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.builder(node, List.of(0, 1))
+            .maxCommandBytes(64).windowBytes(64 << 10).proposalBytes(1 << 18).maxPending(64).build(), storage,
+            network.connect(node),
             (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(node), nowNs);
         agents.add(agent);
         return agent;

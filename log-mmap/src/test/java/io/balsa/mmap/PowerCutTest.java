@@ -171,10 +171,11 @@ class PowerCutTest {
             final Optional<MmapStorage> storage = open(node);
             if (storage.isPresent() && disks[node].staysOn()) {
                 machines[node] = new Ids();
-                agents.set(node, new RaftAgent<>(RaftConfig.of(node, List.of(0, 1, 2))
-                    .withTimeouts(Duration.ofMillis(150), Duration.ofMillis(20)).withLimits(64, 64 << 10, 1 << 20, 256)
-                    .withSnapshots(8 << 10, 2 << 10), storage.get(), network.connect(node), machines[node],
-                    Runnable::run, random.split(), nowNs()));
+                agents.set(node, new RaftAgent<>(RaftConfig.builder(node, List.of(0, 1, 2))
+                    .electionTimeout(Duration.ofMillis(150)).heartbeatInterval(Duration.ofMillis(20))
+                    .maxCommandBytes(64).windowBytes(64 << 10).proposalBytes(1 << 20).maxPending(256)
+                    .snapshotEveryBytes(8 << 10).keepLogBytes(2 << 10).build(), storage.get(), network.connect(node),
+                    machines[node], Runnable::run, random.split(), nowNs()));
             } else {
                 storage.ifPresent(PowerCutTest::closeDead);
                 insideRecovery++;

@@ -81,7 +81,7 @@ public final class OpenNode implements AutoCloseable {
 
     /** Sets {@link RaftConfig#advertise}, where that depends on what the directory says. */
     public void advertise(String text) {
-        config = config.withAdvertise(text);
+        config = config.toBuilder().advertise(text).build();
     }
 
     /**

@@ -192,7 +192,7 @@ public final class Wiring<R> {
         if (offLoopExecutor instanceof VirtualStandby standby) {
             standby.watch(new VirtualLoop(loopOwner));
         }
-        snapshots = new Snapshots(onDisk.isPresent() ? config.withSnapshots(0, config.keepLogBytes()) : config, log,
+        snapshots = new Snapshots(onDisk.isPresent() ? config.toBuilder().snapshotEveryBytes(0).build() : config, log,
             storage.snapshots(), offLoop.new Lane(), events);
         final LongSupplier clock = applyClock == null ? () -> 0 : applyClock;
         stages = applyClock == null || offLoopExecutor instanceof VirtualStandby ? Stages.withoutClock()

@@ -16,7 +16,7 @@ class AgedReadsTest {
     private static final Reading MINUTE = Reading.atMost(Duration.ofMinutes(1));
 
     private final AgentGroup group =
-        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), AgentGroup.MANUAL_SNAPSHOTS);
     private long wrongByMs;
 
     @BeforeEach

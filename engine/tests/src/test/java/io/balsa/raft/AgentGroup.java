@@ -34,6 +34,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Whole nodes without threads, on in-memory ports: they take turns, and a turn takes 100 us of virtual time. */
 final class AgentGroup {
+    /** Takes a snapshot only when the test asks for one, and keeps none of the log before it. */
+    static final UnaryOperator<RaftConfig.Builder> MANUAL_SNAPSHOTS =
+        config -> config.snapshotEveryBytes(0).keepLogBytes(0);
+
     static final int MAX_FRAME = 8 << 10;
     private static final long CYCLE_NS = 100_000;
 
@@ -43,7 +47,7 @@ final class AgentGroup {
     private final Map<Integer, Wiring<Long>> parts = new HashMap<>();
     private final List<MemoryStorage> storages = new ArrayList<>();
     private final List<HeldTasks> offLoop = new ArrayList<>();
-    private final UnaryOperator<RaftConfig> change;
+    private final UnaryOperator<RaftConfig.Builder> change;
     private final long[] applyNs;
     private final long[] applyTakesNs;
     private final TreeSet<Integer> members;
@@ -67,7 +71,7 @@ final class AgentGroup {
 
     /** @param change of what is configured otherwise */
     AgentGroup(int nodes, int logEntries, int maxCommandBytes, int windowBytes,
-               IntFunction<? extends StateMachine<Long>> stateMachines, UnaryOperator<RaftConfig> change) {
+               IntFunction<? extends StateMachine<Long>> stateMachines, UnaryOperator<RaftConfig.Builder> change) {
         this.change = change;
         applyNs = new long[nodes];
         applyTakesNs = new long[nodes];
@@ -86,11 +90,12 @@ final class AgentGroup {
     }
 
     private RaftAgent<Long> newAgent(int id, StateMachine<Long> stateMachine) {
-        final RaftConfig config = RaftConfig.of(id, members).withLimits(maxCommandBytes, windowBytes, 4 << 20, 1024);
+        final RaftConfig.Builder config = RaftConfig.builder(id, members).maxCommandBytes(maxCommandBytes)
+            .windowBytes(windowBytes).proposalBytes(4 << 20).maxPending(1024);
         final MemoryStorage storage = storages.get(id - 1);
-        parts.put(id, new Wiring<>(change.apply(config), storage, storage.votes(), network.port(id), stateMachine,
-            offLoop(id), new SplittableRandom(id), nowNs[id - 1], () -> applyNs[id - 1] += applyTakesNs[id - 1],
-            Long.MAX_VALUE));
+        parts.put(id, new Wiring<>(change.apply(config).build(), storage, storage.votes(), network.port(id),
+            stateMachine, offLoop(id), new SplittableRandom(id), nowNs[id - 1],
+            () -> applyNs[id - 1] += applyTakesNs[id - 1], Long.MAX_VALUE));
         return new RaftAgent<>(parts(id));
     }
 

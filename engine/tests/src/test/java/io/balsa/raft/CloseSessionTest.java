@@ -23,7 +23,7 @@ class CloseSessionTest {
     private final Map<Integer, StateMachine<Long>> machines = new HashMap<>();
     private final Map<Integer, Ledger> ledgers = new HashMap<>();
     private final AgentGroup group =
-        new AgentGroup(3, 256, 32 << 10, 1 << 20, this::machine, config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 256, 32 << 10, 1 << 20, this::machine, AgentGroup.MANUAL_SNAPSHOTS);
 
     private StateMachine<Long> machine(int id) {
         ledgers.put(id, new Ledger(0));

@@ -62,7 +62,8 @@ class CrashTest {
     private void start() {
         storage = disk.open();
         network = new Loopback(3, 4 << 10, 32 << 10); // small: there are thousands of restarts
-        node = new RaftAgent<>(RaftConfig.of(1, List.of(1, 2, 3)).withLimits(COMMAND_BYTES, 64 << 10, 8 << 10, 8),
+        node = new RaftAgent<>(RaftConfig.builder(1, List.of(1, 2, 3)).maxCommandBytes(COMMAND_BYTES)
+            .windowBytes(64 << 10).proposalBytes(8 << 10).maxPending(8).build(),
             storage, network.port(1), (index, aTerm, command, offset, length) -> index, Runnable::run, random,
             schedule.now());
         assertTrue(node.status().term() >= newestTermTold, "terms do not fall");

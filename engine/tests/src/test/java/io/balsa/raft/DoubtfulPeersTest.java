@@ -35,7 +35,7 @@ class DoubtfulPeersTest {
     /** The members that a node is started with, where they are not all three. */
     private final Map<Integer, List<Integer>> startedWith = new HashMap<>();
     private final AgentGroup group = new AgentGroup(3, 1024, LONGEST_COMMAND, 64 << 10, id -> new Ledger(0),
-        config -> configOf(config.nodeId()));
+        config -> configOf(config.build().nodeId()).toBuilder());
     private Durability durability = Durability.FORCED;
 
     DoubtfulPeersTest() {
@@ -43,8 +43,9 @@ class DoubtfulPeersTest {
     }
 
     private RaftConfig configOf(int id) {
-        return RaftConfig.of(id, startedWith.getOrDefault(id, List.of(1, 2, 3)))
-            .withLimits(LONGEST_COMMAND, 64 << 10, 4 << 20, 1024).withSnapshots(0, 0);
+        return RaftConfig.builder(id, startedWith.getOrDefault(id, List.of(1, 2, 3)))
+            .maxCommandBytes(LONGEST_COMMAND).windowBytes(64 << 10).proposalBytes(4 << 20).maxPending(1024)
+            .snapshotEveryBytes(0).keepLogBytes(0).build();
     }
 
     private void place(int id, String address) {

@@ -17,7 +17,7 @@ class EventsTest {
 
     private final List<Ledger> ledgers = List.of(new Ledger(100), new Ledger(100), new Ledger(100));
     private final AgentGroup group = new AgentGroup(3, 4096, 64, 1 << 20, id -> ledgers.get(id - 1),
-        config -> config.withSnapshots(0, 0));
+        AgentGroup.MANUAL_SNAPSHOTS);
     private final List<RaftEvent> events = new ArrayList<>();
 
     private <E> List<E> all(Class<E> kind) {

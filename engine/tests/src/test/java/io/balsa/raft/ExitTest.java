@@ -63,7 +63,8 @@ class ExitTest {
             };
             // of two, so that it never leads, where a command is to be refused
             final List<Integer> members = where == Where.REJECTED ? List.of(1, 2) : List.of(1);
-            final RaftNode<Long> node = RaftNode.start(RaftConfig.of(1, members).withLimits(256, 1 << 16, 1 << 16, 64),
+            final RaftNode<Long> node = RaftNode.start(RaftConfig.builder(1, members).maxCommandBytes(256)
+                .windowBytes(1 << 16).proposalBytes(1 << 16).maxPending(64).build(),
                 storage, new Loopback(2, 1 << 12).port(1), machine);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 node.close();

@@ -34,7 +34,7 @@ class FeedTest {
 
     private final Map<Integer, Ledger> ledgers = new HashMap<>();
     private final AgentGroup group =
-        new AgentGroup(3, 256, 16 << 10, 1 << 20, this::ledger, config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 256, 16 << 10, 1 << 20, this::ledger, AgentGroup.MANUAL_SNAPSHOTS);
 
     private Ledger ledger(int id) {
         ledgers.put(id, new Ledger(0));

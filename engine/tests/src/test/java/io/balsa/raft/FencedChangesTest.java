@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Changes of members that name what their sender saw, and reach the leader late or twice. */
 class FencedChangesTest {
     private final AgentGroup group =
-        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), AgentGroup.MANUAL_SNAPSHOTS);
 
     @BeforeEach
     void start() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Changes of members that are asked at node 2, while node 1 leads, and messages are lost, repeated or late. */
 class ForwardedChangesTest {
     private final AgentGroup group =
-        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), AgentGroup.MANUAL_SNAPSHOTS);
     private final Loopback.Port leader = group.network.port(1);
     private final Loopback.Port follower = group.network.port(2);
 

@@ -193,7 +193,8 @@ class FuturesTest {
 
     private static RaftNode<Long> start(List<Integer> members) {
         final StateMachine<Long> machine = (index, term, command, offset, length) -> index;
-        return RaftNode.start(RaftConfig.of(1, members).withLimits(256, 1 << 16, 1 << 16, 64),
+        return RaftNode.start(RaftConfig.builder(1, members).maxCommandBytes(256).windowBytes(1 << 16)
+            .proposalBytes(1 << 16).maxPending(64).build(),
             new MemoryStorage(1, new RingLog(1 << 14, 512)).reopenedAtLevel(Levels.newest()),
             new Loopback(2, 1 << 12).port(1), ExactlyOnce.of(machine, Codec.LONG));
     }

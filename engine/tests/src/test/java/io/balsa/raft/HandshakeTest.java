@@ -34,7 +34,8 @@ class HandshakeTest {
     }
 
     private RaftAgent<Long> agent(int id, Durability durability) {
-        return new RaftAgent<>(RaftConfig.of(id, List.of(1, 2)).withLimits(64, 1 << 16, 1 << 17, 64),
+        return new RaftAgent<>(RaftConfig.builder(id, List.of(1, 2)).maxCommandBytes(64).windowBytes(1 << 16)
+            .proposalBytes(1 << 17).maxPending(64).build(),
             new MemoryStorage(id, new RingLog(64, 64), 1, durability), network.port(id),
             (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(id), 0);
     }
@@ -122,7 +123,8 @@ class HandshakeTest {
     @DisplayName("a node whose entries count once they are forced needs no unsafe recovery, and refuses one")
     void aForcedNodeRefusesAnUnsafeRecovery() {
         final RaftException refused = assertThrows(RaftException.class, () -> new RaftAgent<>(
-            RaftConfig.of(1, List.of(1, 2)).withLimits(64, 1 << 16, 1 << 17, 64).withUnsafeRecovery(true),
+            RaftConfig.builder(1, List.of(1, 2)).maxCommandBytes(64).windowBytes(1 << 16).proposalBytes(1 << 17)
+                .maxPending(64).unsafeRecovery(true).build(),
             new MemoryStorage(1, new RingLog(64, 64)), network.port(1),
             (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(1), 0));
         assertTrue(refused.getMessage().contains("MEMORY_QUORUM"), refused.getMessage());

@@ -28,7 +28,7 @@ class HashVersionsTest {
     private static final int NONE = 0;
 
     private final AgentGroup group = new AgentGroup(3, 1024, 1024, 64 << 10, id -> counter(NONE, 0),
-        config -> config.withStateHashEvery(EVERY).withSnapshots(0, 0));
+        config -> config.stateHashEvery(EVERY).snapshotEveryBytes(0).keepLogBytes(0));
     private int leader;
 
     /** Counts commands. Each formula gives another digest, and {@link #NONE} gives none. */

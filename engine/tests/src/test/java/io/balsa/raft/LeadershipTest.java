@@ -26,7 +26,7 @@ class LeadershipTest {
 
     private String host = "old";
     private final AgentGroup group = new AgentGroup(3, 1024, 256, 64 << 10, id -> new Ledger(0),
-        config -> config.withSnapshots(0, 0).withAdvertise(host + ":" + config.nodeId()));
+        config -> config.snapshotEveryBytes(0).keepLogBytes(0).advertise(host + ":" + config.build().nodeId()));
 
     private Leadership at(int id) {
         return group.agent(id).leadership();

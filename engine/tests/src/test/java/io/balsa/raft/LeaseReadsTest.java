@@ -22,7 +22,7 @@ class LeaseReadsTest {
     private static final Duration LEASE = Duration.ofMillis(250);
 
     private final AgentGroup group =
-        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 1024, 1024, 64 << 10, id -> new Ledger(0), AgentGroup.MANUAL_SNAPSHOTS);
 
     @BeforeEach
     void start() {

@@ -24,7 +24,7 @@ class LevelsTest {
         + ", and this program knows levels up to 2: start the program that the other members run";
 
     private final AgentGroup group = new AgentGroup(3, 1024, LONGEST_COMMAND, 64 << 10, id -> new Ledger(0),
-        config -> config.withSnapshots(0, 0));
+        AgentGroup.MANUAL_SNAPSHOTS);
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})

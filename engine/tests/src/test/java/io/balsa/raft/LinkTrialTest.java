@@ -19,7 +19,8 @@ class LinkTrialTest {
     private static final SimLink NARROW = SimLink.of(10, 64, 20);
 
     private static LinkTrial three(SimLink link, int stateBytes) {
-        return new LinkTrial(1, 3, link, stateBytes, config -> config.withSnapshots(4 * MB, 0));
+        return new LinkTrial(1, 3, link, stateBytes, config -> config.toBuilder().snapshotEveryBytes(4 * MB)
+            .keepLogBytes(0).build());
     }
 
     @ParameterizedTest(name = "{0} Mbit/s, {1} KiB, {2} ms")
@@ -100,7 +101,7 @@ class LinkTrialTest {
         final SimLink link = SimLink.draw(random, 80 * MS);
         final int bytes = 15_000 << random.nextInt(7);
         final LinkTrial trial = new LinkTrial(seed, 3 + 2 * random.nextInt(2), link, random.nextInt(2 * MB, 8 * MB),
-            config -> config.withSnapshots(0, 2 * MB));
+            config -> config.toBuilder().snapshotEveryBytes(0).keepLogBytes(2 * MB).build());
         trial.writeAtLeader(2 * MB / bytes, bytes, 1 << random.nextInt(6));
         trial.writeAtFollower(2 * MB / bytes, bytes, 1 << random.nextInt(6));
         trial.bringBack(random.nextInt(4), bytes, random.nextDouble(0.5));

@@ -74,7 +74,8 @@ class LookTest {
     }
 
     private static RaftNode<Long> alone(Bank bank) {
-        final RaftNode<Long> node = RaftNode.start(RaftConfig.of(1, List.of(1)).withLimits(256, 1 << 16, 1 << 16, 64),
+        final RaftNode<Long> node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256)
+            .windowBytes(1 << 16).proposalBytes(1 << 16).maxPending(64).build(),
             new MemoryStorage(1, new RingLog(1 << 12, 256)), new Loopback(1, 1 << 12).port(1), bank);
         while (node.awaitReadable(LONG) instanceof ReadOutcome.NotReadable) {
             Thread.onSpinWait(); // it has not elected itself yet

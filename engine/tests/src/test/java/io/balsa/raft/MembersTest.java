@@ -26,7 +26,7 @@ class MembersTest {
 
     private static AgentGroup group(int... levels) {
         final AgentGroup group = new AgentGroup(levels.length, 1024, LONGEST_COMMAND, 64 << 10, id -> new Ledger(0),
-            config -> config.withSnapshots(0, 0));
+            AgentGroup.MANUAL_SNAPSHOTS);
         IntStream.rangeClosed(1, levels.length).forEach(id -> runsLevel(group, id, levels[id - 1]));
         return group;
     }

@@ -29,7 +29,7 @@ class MonotonicTimeTest {
     private final PlainLease[] machines = new PlainLease[4];
     private final long[] wrongMs = new long[4];
     private final AgentGroup group = new AgentGroup(3, 1024, 256, 64 << 10, id -> new Ledger(0),
-        config -> config.withSnapshots(0, 0));
+        AgentGroup.MANUAL_SNAPSHOTS);
 
     /** A command takes the lease. Has only the methods that {@link Timed} had at level 2. */
     private static class PlainLease implements StateMachine<Long>, Timed {

@@ -43,7 +43,7 @@ class OnDiskTest {
 
     private void start(int nodes) {
         group = new AgentGroup(nodes, 1024, 256, 64 << 10, this::machine,
-            config -> config.withSnapshots(CHECKPOINT_BYTES, 0));
+            config -> config.snapshotEveryBytes(CHECKPOINT_BYTES).keepLogBytes(0));
         group.elect(1);
     }
 
@@ -397,7 +397,7 @@ class OnDiskTest {
                 super.restore(state);
                 state.readAllBytes();
             }
-        }, config -> config.withSnapshots(CHECKPOINT_BYTES, 0));
+        }, config -> config.snapshotEveryBytes(CHECKPOINT_BYTES).keepLogBytes(0));
         group.elect(1);
         group.network.cut(1, 3);
         group.network.cut(2, 3);

@@ -39,8 +39,9 @@ class OverloadTest {
 
     private AgentGroup groupOf(int commandBytes, int windowBytes) {
         return new AgentGroup(3, 1 << 15, commandBytes, windowBytes, this::machine,
-            config -> config.withTimeouts(Duration.ofMillis(ELECTION_MS), Duration.ofMillis(5))
-                .withLimits(commandBytes, windowBytes, 32 << 20, 1 << 16).withSnapshots(0, 0));
+            config -> config.electionTimeout(Duration.ofMillis(ELECTION_MS)).heartbeatInterval(Duration.ofMillis(5))
+                .maxCommandBytes(commandBytes).windowBytes(windowBytes).proposalBytes(32 << 20).maxPending(1 << 16)
+                .snapshotEveryBytes(0).keepLogBytes(0));
     }
 
     private StateMachine<Long> machine(int id) {

@@ -19,7 +19,8 @@ class PrioritiesTest {
     private static final long WAIT_MS = 10 * TIMEOUT_MS;
 
     private final AgentGroup group = new AgentGroup(3, 1 << 14, 1024, 64 << 10, id -> new Ledger(0),
-        config -> config.withSnapshots(0, 0).withTimeouts(Duration.ofMillis(TIMEOUT_MS), Duration.ofMillis(5)));
+        config -> config.snapshotEveryBytes(0).keepLogBytes(0).electionTimeout(Duration.ofMillis(TIMEOUT_MS))
+            .heartbeatInterval(Duration.ofMillis(5)));
 
     @BeforeEach
     void start() {

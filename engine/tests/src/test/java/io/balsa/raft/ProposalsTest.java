@@ -32,8 +32,9 @@ class ProposalsTest {
 
     private RaftAgent<Long> alone(int proposalBytes, int maxPending) {
         log = new RingLog(1024, 1 << 10);
-        final RaftConfig config = RaftConfig.of(1, List.of(1)).withLimits(1 << 10, 1 << 16, proposalBytes, maxPending)
-            .withTimeouts(Duration.ofMillis(300), Duration.ofMillis(50));
+        final RaftConfig config = RaftConfig.builder(1, List.of(1)).maxCommandBytes(1 << 10).windowBytes(1 << 16)
+            .proposalBytes(proposalBytes).maxPending(maxPending)
+            .electionTimeout(Duration.ofMillis(300)).heartbeatInterval(Duration.ofMillis(50)).build();
         final RaftAgent<Long> agent = new RaftAgent<>(config, new MemoryStorage(1, log), network.port(1),
             (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(1), 0);
         while (agent.status().role() != Role.LEADER || agent.status().commitIndex() == 0) {

@@ -119,7 +119,8 @@ class RaftAgentTest {
     @Test
     @DisplayName("a log that cannot take the longest command configured is refused at the start")
     void aLogThatCannotTakeTheLongestCommandIsRefused() {
-        final RaftConfig config = RaftConfig.of(1, List.of(1)).withLimits(4 << 10, 64 << 10, 1 << 16, 8);
+        final RaftConfig config = RaftConfig.builder(1, List.of(1)).maxCommandBytes(4 << 10).windowBytes(64 << 10)
+            .proposalBytes(1 << 16).maxPending(8).build();
         final MemoryStorage storage = new MemoryStorage(1, new RingLog(16, (4 << 10) - 1));
         final RaftException refused = assertThrows(RaftException.class, () -> new RaftAgent<>(config, storage,
             new Loopback(1, 4 << 10).port(1), (index, term, command, offset, length) -> index,
@@ -270,7 +271,8 @@ class RaftAgentTest {
     void aReadWaitsForTheStateMachine() {
         final long[] nowNs = {0};
         final long[] applied = {0};
-        final RaftConfig config = RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14, 1024);
+        final RaftConfig config = RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).windowBytes(64 << 10)
+            .proposalBytes(1 << 14).maxPending(1024).build();
         final MemoryStorage storage = new MemoryStorage(1, new RingLog(256, 64));
         final Wiring<Long> parts = new Wiring<>(config, storage, storage.votes(), new Loopback(1, 4 << 10).port(1),
             (index, term, command, offset, length) -> {

@@ -37,7 +37,8 @@ class RaftNodeTest {
     private RaftNode<Integer> node;
 
     private RaftNode<Integer> start() {
-        node = RaftNode.start(RaftConfig.of(1, List.of(1)).withLimits(256, 1 << 16, 1 << 16, 64), storage, transport,
+        node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256).windowBytes(1 << 16)
+            .proposalBytes(1 << 16).maxPending(64).build(), storage, transport,
             (index, term, command, offset, length) -> {
                 if (length == 1 && command.getByte(offset) == POISON[0]) {
                     throw new IllegalStateException("no such command");
@@ -303,7 +304,8 @@ class RaftNodeTest {
     void aMemberOfThreeDoesNotStartAlone() {
         final MemoryStorage storage = new MemoryStorage(1, log);
         storage.requireFounders(Set.of(1, 2, 3));
-        final RaftConfig alone = RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14, 8);
+        final RaftConfig alone = RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).windowBytes(64 << 10)
+            .proposalBytes(1 << 14).maxPending(8).build();
         final RaftException e = assertThrows(RaftException.class, () -> RaftNode.start(alone, storage, transport,
             (index, term, command, offset, length) -> index));
         assertEquals("made for the members [1, 2, 3], not for [1]", e.getMessage());

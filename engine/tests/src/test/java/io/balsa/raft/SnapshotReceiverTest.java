@@ -36,7 +36,8 @@ class SnapshotReceiverTest {
 
     @BeforeEach
     void start() {
-        node = new RaftAgent<>(RaftConfig.of(1, List.of(1, 2, 3)).withLimits(64, 64 << 10, 1 << 14, 16), storage,
+        node = new RaftAgent<>(RaftConfig.builder(1, List.of(1, 2, 3)).maxCommandBytes(64).windowBytes(64 << 10)
+            .proposalBytes(1 << 14).maxPending(16).build(), storage,
             network.port(1), ledger, offLoop, new SplittableRandom(1), nowNs);
         peer(2, NO_LOG).hello(0, true);
         peer(3, NO_LOG).hello(0, true);

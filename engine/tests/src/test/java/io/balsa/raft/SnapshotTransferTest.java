@@ -37,7 +37,7 @@ class SnapshotTransferTest {
             ledgers.add(new Ledger(bytes));
         }
         group = new AgentGroup(3, 1024, 64, 64 << 10, id -> ledgers.get(id - 1),
-            config -> config.withSnapshots(everyBytes, 0).withSnapshotBytesPerSecond(bytesPerSecond));
+            config -> config.snapshotEveryBytes(everyBytes).keepLogBytes(0).snapshotBytesPerSecond(bytesPerSecond));
         leader = group.elect(1);
         group.network.cut(1, 3);
         group.network.cut(2, 3);

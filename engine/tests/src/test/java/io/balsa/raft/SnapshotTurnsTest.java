@@ -24,7 +24,8 @@ class SnapshotTurnsTest {
     private void start(int stateBytes, int commandsBetween) {
         IntStream.range(0, 3).forEach(id -> ledgers.add(new Ledger(stateBytes)));
         group = new AgentGroup(3, 1 << 15, 64, 64 << 10, id -> ledgers.get(id - 1),
-            config -> config.withSnapshots(commandsBetween * ENTRY_BYTES, 0).withSnapshotBytesPerSecond(1 << 20));
+            config -> config.snapshotEveryBytes(commandsBetween * ENTRY_BYTES).keepLogBytes(0)
+                .snapshotBytesPerSecond(1 << 20));
         leader = group.elect(1);
         group.runsFor(3_000);
     }

@@ -40,7 +40,7 @@ class SnapshotsTest {
             ledgers.add(new Ledger(0));
         }
         return new AgentGroup(nodes, 1024, 64, 64 << 10, id -> ledgers.get(id - 1),
-            config -> config.withSnapshots(everyBytes, 0));
+            config -> config.snapshotEveryBytes(everyBytes).keepLogBytes(0));
     }
 
     private Ledger ledger(int id) {
@@ -244,7 +244,8 @@ class SnapshotsTest {
     void noFreezeAfterAFreeze() {
         final SimSnapshots store = new SimSnapshots();
         final Ledger ledger = new Ledger(0);
-        final Snapshots snapshots = new Snapshots(RaftConfig.of(1, List.of(1)).withSnapshots(100, 0),
+        final Snapshots snapshots = new Snapshots(RaftConfig.builder(1, List.of(1)).snapshotEveryBytes(100)
+            .keepLogBytes(0).build(),
             new RingLog(64, 64), store, new OffLoop(Runnable::run).new Lane(), new NodeEvents());
         snapshots.installed(store.save(100, 1, ledger.stateHash(), new TreeSet<>(List.of(1)),
             ledger.freeze().orElseThrow()));
@@ -280,7 +281,8 @@ class SnapshotsTest {
         }
         storage.votes.persist(2, 1);
         storage.snapshots.save(40, 2, sender.stateHash(), new TreeSet<>(List.of(1)), sender.freeze().orElseThrow());
-        final RaftConfig config = RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14, 16);
+        final RaftConfig config = RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).windowBytes(64 << 10)
+            .proposalBytes(1 << 14).maxPending(16).build();
         long entries = 40;
         for (int life = 1; life <= 3; life++) {
             final Ledger ledger = new Ledger(0);
@@ -335,7 +337,8 @@ class SnapshotsTest {
         storage.log.reset(9, 1);
         storage.votes.persist(1, 1);
         final RaftException refused = assertThrows(RaftException.class, () -> new RaftAgent<>(
-            RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14, 16), storage,
+            RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).windowBytes(64 << 10).proposalBytes(1 << 14)
+                .maxPending(16).build(), storage,
             new Loopback(1, 4 << 10).port(1), new Ledger(0), Runnable::run, new SplittableRandom(1), 0));
         assertTrue(refused.getMessage().startsWith("the log begins with entry 10, but the newest intact"),
             refused.getMessage());

@@ -33,7 +33,7 @@ class StreamTest {
     /** The numbers that each member has applied. */
     private final Map<Integer, List<Integer>> applied = new HashMap<>();
     private final AgentGroup group =
-        new AgentGroup(3, 4096, 1024, 1 << 20, this::machine, config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 4096, 1024, 1 << 20, this::machine, AgentGroup.MANUAL_SNAPSHOTS);
     private final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = new ArrayList<>();
     private CommandStream<byte[], Long> stream;
 
@@ -221,7 +221,7 @@ class StreamTest {
     @Test
     void aMemberThatWaitsLongForItsFirstSnapshotEndsNoStream() {
         final AgentGroup slow = new AgentGroup(3, 4096, 1024, 1 << 20,
-            id -> ExactlyOnce.of(new Ledger(0), Codec.LONG), config -> config.withSnapshots(0, 0));
+            id -> ExactlyOnce.of(new Ledger(0), Codec.LONG), AgentGroup.MANUAL_SNAPSHOTS);
         for (int id = 1; id <= 3; id++) {
             slow.restarts(id, ExactlyOnce.of(new Ledger(0), Codec.LONG), MemoryStorage::foundedToday);
         }

@@ -46,7 +46,7 @@ class SubmitTest {
 
     private final Map<Integer, Ledger> ledgers = new HashMap<>();
     private final AgentGroup group =
-        new AgentGroup(3, 256, MAX_COMMAND, 1 << 20, this::machine, config -> config.withSnapshots(0, 0));
+        new AgentGroup(3, 256, MAX_COMMAND, 1 << 20, this::machine, AgentGroup.MANUAL_SNAPSHOTS);
 
     private StateMachine<Long> machine(int id) {
         ledgers.put(id, new Ledger(0));

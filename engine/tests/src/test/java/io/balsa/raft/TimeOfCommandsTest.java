@@ -23,7 +23,7 @@ class TimeOfCommandsTest {
 
     private final Alarms[] machines = new Alarms[4];
     private final AgentGroup group = new AgentGroup(3, 1024, 256, 64 << 10, id -> new Alarms(),
-        config -> config.withSnapshots(0, 0));
+        AgentGroup.MANUAL_SNAPSHOTS);
 
     @BeforeEach
     void start() {

@@ -120,7 +120,7 @@ class TurnsTest {
 
     private void start(int nodes, int maxCommandBytes) {
         group = new AgentGroup(nodes, nodes == 1 ? 256 : 4096, maxCommandBytes, 1 << 20, id -> new Ledger(0),
-            config -> config.withSnapshots(0, 0));
+            AgentGroup.MANUAL_SNAPSHOTS);
         for (int id = 1; id <= nodes; id++) {
             locks.put(id, new Lock());
             group.restarts(id, ExactlyOnce.of(locks.get(id), Codec.LONG), MemoryStorage::foundedToday);

@@ -86,8 +86,10 @@ class UserCodeTest {
 
     /** The node leads when this returns. */
     private void start() {
-        node = RaftNode.start(RaftConfig.of(1, List.of(1)).withLimits(256, 1 << 16, 1 << 16, 64).withStateHashEvery(2)
-            .withTimeouts(Duration.ofMillis(100), Duration.ofMillis(10)), storage, transport, machine);
+        node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256).windowBytes(1 << 16)
+            .proposalBytes(1 << 16).maxPending(64).stateHashEvery(2)
+            .electionTimeout(Duration.ofMillis(100)).heartbeatInterval(Duration.ofMillis(10)).build(), storage,
+            transport, machine);
         while (node.awaitReadable(LONG) instanceof ReadOutcome.NotReadable) {
             Thread.onSpinWait(); // it has not elected itself yet
         }

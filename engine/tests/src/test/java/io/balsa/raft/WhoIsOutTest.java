@@ -25,8 +25,7 @@ class WhoIsOutTest {
     private boolean foundsAlone;
     private MemoryStorage former;
     private final AgentGroup group = new AgentGroup(3, 1024, LONGEST_COMMAND, 64 << 10, id -> machine(),
-        config -> (foundsAlone ? RaftConfig.of(3, List.of(3)).withLimits(LONGEST_COMMAND, 64 << 10, 4 << 20, 1024)
-            : config).withSnapshots(0, 0));
+        config -> AgentGroup.MANUAL_SNAPSHOTS.apply(foundsAlone ? config.nodeId(3).members(List.of(3)) : config));
 
     WhoIsOutTest() {
         for (int id = 1; id <= 3; id++) {

@@ -91,11 +91,12 @@ final class RealLab implements LabGroup, AutoCloseable {
     }
 
     private void startNode(int server) {
-        final RaftConfig config = RaftConfig.of(server, members.keySet())
-            .withTimeouts(ELECTION_TIMEOUT, HEARTBEAT)
-            .withRules(true, true, false)
-            .withLimits(MAX_COMMAND_BYTES, 1 << 20, 16 * MAX_COMMAND_BYTES, 1 << 12)
-            .withSnapshots(0, 0);
+        final RaftConfig config = RaftConfig.builder(server, members.keySet())
+            .electionTimeout(ELECTION_TIMEOUT).heartbeatInterval(HEARTBEAT)
+            .preVote(true).checkQuorum(true).noOpPerTerm(false)
+            .maxCommandBytes(MAX_COMMAND_BYTES).windowBytes(1 << 20).proposalBytes(16 * MAX_COMMAND_BYTES)
+            .maxPending(1 << 12)
+            .snapshotEveryBytes(0).keepLogBytes(0).build();
         final Path dir = directoryOf(server);
         final WatchedStorage storage = new WatchedStorage(MmapStorage.open(dir, LOG), Offers.MARK_BYTES,
             (index, term, command, offset) -> offers.onAppend(server, command.getLong(offset), index, term));

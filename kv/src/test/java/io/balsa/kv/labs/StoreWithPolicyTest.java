@@ -49,9 +49,10 @@ class StoreWithPolicyTest {
 
     private RealStore start() {
         final Map<Integer, Endpoint> members = RealLab.freeEndpoints(SERVERS);
-        return new RealStore(IntStream.range(0, SERVERS).mapToObj(id -> RaftConfig.of(id, members.keySet())
-            .withTimeouts(Duration.ofMillis(300), Duration.ofMillis(100))
-            .withLimits(MAX_COMMAND_BYTES, 1 << 20, 16 * MAX_COMMAND_BYTES, 1 << 12)).toList(), this::storage,
+        return new RealStore(IntStream.range(0, SERVERS).mapToObj(id -> RaftConfig.builder(id, members.keySet())
+            .electionTimeout(Duration.ofMillis(300)).heartbeatInterval(Duration.ofMillis(100))
+            .maxCommandBytes(MAX_COMMAND_BYTES).windowBytes(1 << 20).proposalBytes(16 * MAX_COMMAND_BYTES)
+            .maxPending(1 << 12).build()).toList(), this::storage,
             id -> AeronTransport.open(AeronConfig.of(CLUSTER_ID, id, members, dir(id)).withProfile(Profile.SMALL)));
     }
 

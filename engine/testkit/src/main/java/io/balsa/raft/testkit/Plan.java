@@ -99,11 +99,12 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
     private RaftConfig configOf(int node) {
         final boolean isFounder = node < members.size();
         return RaftConfig
-            .of(node, isFounder ? members : IntStream.range(0, members.size() + newcomers).boxed().toList())
-            .withTimeouts(electionTimeout, heartbeat)
-            .withRules(preVote, checkQuorum, true)
-            .withLimits(maxCommandBytes, windowBytes, 8 * (maxCommandBytes + 64), maxPending)
-            .withStateHashEvery(STATE_HASH_EVERY)
-            .withSnapshots(snapshotEveryBytes, keepLogBytes).withAdvertise("n" + node);
+            .builder(node, isFounder ? members : IntStream.range(0, members.size() + newcomers).boxed().toList())
+            .electionTimeout(electionTimeout).heartbeatInterval(heartbeat)
+            .preVote(preVote).checkQuorum(checkQuorum).noOpPerTerm(true)
+            .maxCommandBytes(maxCommandBytes).windowBytes(windowBytes).proposalBytes(8 * (maxCommandBytes + 64))
+            .maxPending(maxPending)
+            .stateHashEvery(STATE_HASH_EVERY)
+            .snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(keepLogBytes).advertise("n" + node).build();
     }
 }

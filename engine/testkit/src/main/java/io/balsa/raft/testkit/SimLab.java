@@ -97,12 +97,13 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         }
 
         private RaftConfig configOf(int server) {
-            return RaftConfig.of(server, IntStream.range(0, servers).boxed().toList())
-                .withTimeouts(electionTimeout, heartbeat)
-                .withRules(!plainRaft, !plainRaft, noOpPerTerm)
-                .withLimits(maxCommandBytes, 1 << 20, Integer.highestOneBit(16 * (maxCommandBytes + 64) - 1), 1 << 12)
-                .withSnapshots(snapshotEveryBytes, 0)
-                .withAdvertise("n" + server);
+            return RaftConfig.builder(server, IntStream.range(0, servers).boxed().toList())
+                .electionTimeout(electionTimeout).heartbeatInterval(heartbeat)
+                .preVote(!plainRaft).checkQuorum(!plainRaft).noOpPerTerm(noOpPerTerm)
+                .maxCommandBytes(maxCommandBytes).windowBytes(1 << 20)
+                .proposalBytes(Integer.highestOneBit(16 * (maxCommandBytes + 64) - 1)).maxPending(1 << 12)
+                .snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(0)
+                .advertise("n" + server).build();
         }
 
         private SimWorld.Setup setup() {

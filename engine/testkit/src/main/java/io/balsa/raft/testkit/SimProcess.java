@@ -65,8 +65,8 @@ final class SimProcess<R> implements StateMachine<R> {
         this.log = node.disk().openLog();
         this.endpoint = world.network().connect(node.id(), killSwitch, this::wake);
         this.slowCalls = new SlowCalls(world, node, this::runOffLoop, this::wake);
-        this.agent = new RaftAgent<>(node.config().withUnsafeRecovery(node.disk().recoversUnsafely()), storage,
-            endpoint,
+        this.agent = new RaftAgent<>(node.config().toBuilder().unsafeRecovery(node.disk().recoversUnsafely()).build(),
+            storage, endpoint,
             world.story().wrap(machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this),
             world.story().isOverloaded() ? slowCalls : this::runOffLoop, random, node.clock());
         this.status = agent.status();
