@@ -8,6 +8,7 @@ import io.balsa.benchmarks.Tally.Add;
 import io.balsa.benchmarks.Tally.Command;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
 import io.balsa.typed.TypedNode;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
@@ -55,7 +56,7 @@ public class TypedLeader {
     }
 
     int offerRead(ReadCompletion completion) {
-        return node.raft().offerRead(completion);
+        return node.raft().offerRead(Reading.LEADER, completion);
     }
 
     private void submitOnce() {

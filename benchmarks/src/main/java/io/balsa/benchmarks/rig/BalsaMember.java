@@ -18,6 +18,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
@@ -94,7 +95,7 @@ final class BalsaMember implements Member {
 
     @Override
     public boolean read(int slot) {
-        return taken(node.offerRead(calls[slot]));
+        return taken(node.offerRead(Reading.LEADER, calls[slot]));
     }
 
     private static boolean taken(int answer) {

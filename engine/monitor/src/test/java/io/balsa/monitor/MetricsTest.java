@@ -92,7 +92,7 @@ class MetricsTest {
             binder.bindTo(registry);
             IntStream.range(0, 20).forEach(i -> one.node().propose(new byte[1], PATIENCE));
             one.node().propose(new byte[16 << 20], PATIENCE);
-            one.node().awaitReadable(PATIENCE);
+            one.node().awaitReadable(Reading.LEADER, PATIENCE);
             one.node().takeSnapshot().join();
             one.monitor().refresh();
 

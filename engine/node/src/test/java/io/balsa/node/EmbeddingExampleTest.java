@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Reading;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ final class EmbeddingExampleTest {
     }
 
     static String read(RaftNode<Long> node, Tally tally, String name) {
-        return switch (node.look(() -> tally.counts.getOrDefault(name, 0L), Duration.ofSeconds(5))) {
+        return switch (node.look(() -> tally.counts.getOrDefault(name, 0L), Reading.LEADER, Duration.ofSeconds(5))) {
             case LookOutcome.Seen<Long> now -> name + " was called " + now.value() + " times";
             case LookOutcome.NotReadable<Long> refused -> refused.reason() + ", ask node " + refused.leaderHint();
             case LookOutcome.TimedOut<Long> late -> "no answer, ask again";

@@ -42,7 +42,7 @@ class ApplyThrowsTest {
         assertEquals(applied, group.machine(id).size(), "nothing skipped, nothing after it applied");
         assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), group.propose(id, 0));
         assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1),
-            group.node(id).awaitReadable(NodeGroup.LONG));
+            group.node(id).awaitReadable(Reading.LEADER, NodeGroup.LONG));
         group.node(id).close();
         assertEquals(IntStream.range(0, applied).boxed().toList(), group.machine(id).applied());
     }
@@ -86,7 +86,8 @@ class ApplyThrowsTest {
         final int inLog = 5 + Collections.frequency(answers.all(), "unknown STOPPED");
         assertEquals(10 - inLog, Collections.frequency(answers.all(), "rejected STOPPED"));
         assertTrue(inLog > 5, "the command it threw at is committed");
-        assertEquals(ReadOutcome.Readable.class, group.node(next).awaitReadable(NodeGroup.LONG).getClass());
+        assertEquals(ReadOutcome.Readable.class,
+            group.node(next).awaitReadable(Reading.LEADER, NodeGroup.LONG).getClass());
         final int present = group.machine(next).size(); // with all that the former leader's log gave it
         assertTrue(present <= inLog, present + " of " + inLog);
         for (int number = present; number < 20; number++) {

@@ -71,14 +71,15 @@ class ExitTest {
                 System.out.println("closed " + storage.closed);
             }));
             while (where != Where.REJECTED
-                && node.awaitReadable(Duration.ofSeconds(20)) instanceof ReadOutcome.NotReadable) {
+                && node.awaitReadable(Reading.LEADER, Duration.ofSeconds(20)) instanceof ReadOutcome.NotReadable) {
                 Thread.onSpinWait();
             }
             if (where == Where.LOG_HANDLER) {
                 LOGGER.addHandler(new Exiting());
             }
             if (where == Where.LOOK) {
-                final CompletableFuture<LookOutcome<Object>> unused = node.lookAsync(() -> exitIf(true));
+                final CompletableFuture<LookOutcome<Object>> unused =
+                    node.lookAsync(() -> exitIf(true), Reading.LEADER);
             }
             node.offer(new UnsafeBuffer(new byte[1]), 0, 1, new Program(where));
         }

@@ -45,8 +45,8 @@ class FuturesTest {
             try (RaftNode<Long> node = start(List.of(1))) {
                 ended = node.ended();
                 assertInstanceOf(SubmitOutcome.Applied.class, await(node.submitAsync(COMMAND, LONG)));
-                assertInstanceOf(ReadOutcome.Readable.class, await(node.readableAsync()));
-                assertInstanceOf(LookOutcome.Seen.class, await(node.lookAsync(() -> 7)));
+                assertInstanceOf(ReadOutcome.Readable.class, await(node.readableAsync(Reading.LEADER)));
+                assertInstanceOf(LookOutcome.Seen.class, await(node.lookAsync(() -> 7, Reading.LEADER)));
                 assertInstanceOf(ChangeOutcome.class, await(node.changeAsync(new Change.Cancel())));
                 assertInstanceOf(RaftException.class, // this machine cannot freeze
                     assertThrows(ExecutionException.class, () -> await(node.takeSnapshot())).getCause());

@@ -77,7 +77,7 @@ class LookTest {
         final RaftNode<Long> node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256)
             .windowBytes(1 << 16).proposalBytes(1 << 16).maxPending(64).build(),
             new MemoryStorage(1, new RingLog(1 << 12, 256)), new Loopback(1, 1 << 12).port(1), bank);
-        while (node.awaitReadable(LONG) instanceof ReadOutcome.NotReadable) {
+        while (node.awaitReadable(Reading.LEADER, LONG) instanceof ReadOutcome.NotReadable) {
             Thread.onSpinWait(); // it has not elected itself yet
         }
         return node;
@@ -98,7 +98,7 @@ class LookTest {
                 }));
             }
             for (int i = 0; i < 500; i++) {
-                assertEquals(TOTAL, seen(node.look(bank::total, LONG)));
+                assertEquals(TOTAL, seen(node.look(bank::total, Reading.LEADER, LONG)));
             }
             stop.set(true);
             callers.forEach(Threads::join);
@@ -167,16 +167,18 @@ class LookTest {
                     LangUtil.rethrowUnchecked(thrown);
                     return 0;
                 };
-                assertSame(thrown, assertThrows(Throwable.class, () -> node.look(function, LONG)));
+                assertSame(thrown, assertThrows(Throwable.class, () -> node.look(function, Reading.LEADER, LONG)));
                 assertSame(thrown,
-                    assertThrows(CompletionException.class, () -> node.lookAsync(function).join()).getCause());
+                    assertThrows(CompletionException.class, () -> node.lookAsync(function, Reading.LEADER).join())
+                        .getCause());
             }
-            assertEquals(TOTAL, seen(node.look(new Bank()::total, LONG)));
-            assertThrows(NullPointerException.class, () -> node.look(null, LONG));
+            assertEquals(TOTAL, seen(node.look(new Bank()::total, Reading.LEADER, LONG)));
+            assertThrows(NullPointerException.class, () -> node.look(null, Reading.LEADER, LONG));
         }
         final RaftNode<Long> closed = alone(new Bank());
         closed.close();
-        assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.STOPPED, -1), closed.look(() -> 1, LONG));
+        assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.STOPPED, -1),
+            closed.look(() -> 1, Reading.LEADER, LONG));
     }
 
     @Test
@@ -192,15 +194,17 @@ class LookTest {
             };
             final CompletableFuture<Outcome<Long>> unused = node.proposeAsync(new byte[1]);
             awaitUninterrupted(halfDone);
-            assertEquals(new LookOutcome.TimedOut<>(), node.look(() -> begun.getAndSet(true), Duration.ofMillis(1)));
+            assertEquals(new LookOutcome.TimedOut<>(),
+                node.look(() -> begun.getAndSet(true), Reading.LEADER, Duration.ofMillis(1)));
             Thread.currentThread().interrupt();
-            assertEquals(new LookOutcome.TimedOut<>(), node.look(() -> begun.getAndSet(true), LONG));
+            assertEquals(new LookOutcome.TimedOut<>(), node.look(() -> begun.getAndSet(true), Reading.LEADER, LONG));
             assertTrue(Thread.interrupted());
-            assertTrue(node.lookAsync(() -> begun.getAndSet(true)).cancel(false));
-            assertTrue(node.lookAsync(() -> begun.getAndSet(true)).completeExceptionally(new TimeoutException()));
+            assertTrue(node.lookAsync(() -> begun.getAndSet(true), Reading.LEADER).cancel(false));
+            assertTrue(node.lookAsync(() -> begun.getAndSet(true), Reading.LEADER)
+                .completeExceptionally(new TimeoutException()));
             assertThrows(RaftException.class, () -> node.read(() -> begun.getAndSet(true), Duration.ofMillis(1)));
             goOn.countDown();
-            assertEquals(TOTAL, seen(node.look(bank::total, LONG)));
+            assertEquals(TOTAL, seen(node.look(bank::total, Reading.LEADER, LONG)));
         }
         assertFalse(begun.get());
     }
@@ -217,7 +221,7 @@ class LookTest {
                 begun.countDown();
                 awaitUninterrupted(goOn);
                 return group.machine(leader).size();
-            });
+            }, Reading.LEADER);
             awaitUninterrupted(begun);
             final Answers answers = group.offer(leader, 0, 10);
             group.heartbeatsPass(leader, 45); // longer than any election timeout
@@ -234,15 +238,15 @@ class LookTest {
     void onlyALeaderThatAMajorityConfirmsAnswers() {
         final AgentGroup group = new AgentGroup(3, 256, 128, 1 << 20, (index, term, command, offset, length) -> index);
         final RaftAgent<Long> leader = group.elect(1);
-        final CompletableFuture<LookOutcome<String>> answered = leader.look(() -> "seen");
-        final CompletableFuture<LookOutcome<String>> refused = group.agent(2).look(() -> "seen");
+        final CompletableFuture<LookOutcome<String>> answered = leader.look(() -> "seen", Reading.LEADER);
+        final CompletableFuture<LookOutcome<String>> refused = group.agent(2).look(() -> "seen", Reading.LEADER);
         group.runsFor(10);
         assertEquals(new LookOutcome.Seen<>(leader.status().appliedIndex(), "seen"), answered.join());
         assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.NOT_LEADER, 1), refused.join());
 
         group.network.cut(1, 2);
         group.network.cut(1, 3);
-        final CompletableFuture<LookOutcome<String>> behindThePartition = leader.look(() -> "seen");
+        final CompletableFuture<LookOutcome<String>> behindThePartition = leader.look(() -> "seen", Reading.LEADER);
         group.runsFor(1_000);
         assertInstanceOf(LookOutcome.NotReadable.class, behindThePartition.join());
     }

@@ -130,7 +130,7 @@ class LoopForcesTest {
         final long term = group.node(leader).status().term();
         stallLoopOf(leader);
         commit();
-        assertInstanceOf(ReadOutcome.Readable.class, group.node(leader).awaitReadable(NodeGroup.LONG));
+        assertInstanceOf(ReadOutcome.Readable.class, group.node(leader).awaitReadable(Reading.LEADER, NodeGroup.LONG));
         final RaftStatus status = group.node(leader).status();
         assertTrue(status.durableIndex() < status.commitIndex());
         assertEquals(term, status.term());

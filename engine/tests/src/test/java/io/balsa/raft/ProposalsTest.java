@@ -104,7 +104,7 @@ class ProposalsTest {
         for (int i = 0; i < rounds; i++) {
             final long expected = first + i;
             log.stalled = i >= 2_500; // the queues have wrapped by then
-            assertEquals(RaftNode.ACCEPTED, agent.offerRead(new Counting()));
+            assertEquals(RaftNode.ACCEPTED, agent.offerRead(Reading.LEADER, new Counting()));
             assertEquals(RaftNode.ACCEPTED, agent.offer(COMMAND, 0, 64, new Counting() {
                 @Override
                 public void onCommitted(long index, Long reply) {
@@ -129,12 +129,12 @@ class ProposalsTest {
         final RaftAgent<Long> agent = alone(1 << 14, 3);
         log.stalled = true;
         assertEquals(RaftNode.ACCEPTED, agent.offer(COMMAND, 0, 64, new Counting()));
-        assertEquals(RaftNode.ACCEPTED, agent.offerRead(new Counting()));
+        assertEquals(RaftNode.ACCEPTED, agent.offerRead(Reading.LEADER, new Counting()));
         assertEquals(RaftNode.ACCEPTED, agent.offer(COMMAND, 0, 64, new Counting()));
         agent.doWork(++nowNs);
         assertEquals(RaftNode.ACCEPTED, agent.offer(COMMAND, 0, 64, new Counting()), "the read is answered");
         assertEquals(RaftNode.OVERLOADED, agent.offer(COMMAND, 0, 64, new Counting()));
-        assertEquals(RaftNode.OVERLOADED, agent.offerRead(new Counting()));
+        assertEquals(RaftNode.OVERLOADED, agent.offerRead(Reading.LEADER, new Counting()));
         log.stalled = false;
         agent.doWork(++nowNs);
         agent.doWork(++nowNs);
@@ -149,7 +149,7 @@ class ProposalsTest {
             assertThrows(IndexOutOfBoundsException.class, () -> agent.offer(COMMAND, 32, 64, new Counting()));
             assertThrows(IndexOutOfBoundsException.class, () -> agent.offer(COMMAND, 0, -9, new Counting()));
             assertThrows(NullPointerException.class, () -> agent.offer(COMMAND, 0, 64, null));
-            assertThrows(NullPointerException.class, () -> agent.offerRead(null));
+            assertThrows(NullPointerException.class, () -> agent.offerRead(Reading.LEADER, null));
         }
         assertEquals(RaftNode.TOO_LARGE, agent.offer(new UnsafeBuffer(new byte[1025]), 0, 1025, new Counting()));
         assertEquals(RaftNode.ACCEPTED, agent.offer(COMMAND, 0, 64, new Counting()));
@@ -168,11 +168,11 @@ class ProposalsTest {
         agent.doWork(++nowNs);
         agent.offer(COMMAND, 0, 64, new Throwing());
         agent.offer(COMMAND, 0, 64, new Counting());
-        agent.offerRead(new Counting());
+        agent.offerRead(Reading.LEADER, new Counting());
         agent.close();
         assertEquals(3, answers.get());
         assertEquals(RaftNode.STOPPED, agent.offer(COMMAND, 0, 64, new Counting()));
-        assertEquals(RaftNode.STOPPED, agent.offerRead(new Counting()));
+        assertEquals(RaftNode.STOPPED, agent.offerRead(Reading.LEADER, new Counting()));
         assertTrue(log.closed);
         assertTrue(network.port(1).closed);
     }
@@ -239,7 +239,8 @@ class ProposalsTest {
                     int code = RaftNode.ACCEPTED;
                     while (code != RaftNode.STOPPED) {
                         final Counting counting = new Counting();
-                        code = taken.get() % 5 == 4 ? agent.offerRead(counting) : agent.offer(COMMAND, 0, 64, counting);
+                        code = taken.get() % 5 == 4 ? agent.offerRead(Reading.LEADER, counting)
+                            : agent.offer(COMMAND, 0, 64, counting);
                         if (code == RaftNode.ACCEPTED) {
                             taken.incrementAndGet();
                         }

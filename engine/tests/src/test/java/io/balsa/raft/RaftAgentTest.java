@@ -170,7 +170,7 @@ class RaftAgentTest {
         assertEquals(1, leader.status().elections(), "it has led all the time");
         final AgentGroup.Answers answers = AgentGroup.offer(leader, 3, 64);
         final long[] readable = {0};
-        leader.offerRead(new ReadCompletion() {
+        leader.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
             public void onReadable(long readIndex) {
                 readable[0] = readIndex;
@@ -232,7 +232,7 @@ class RaftAgentTest {
         group.network.cut(1, 2);
         group.network.cut(1, 3);
         final List<Outcome.Reason> refused = new ArrayList<>();
-        leader.offerRead(new ReadCompletion() {
+        leader.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
             public void onReadable(long readIndex) {
                 throw new AssertionError("nobody confirmed this leader");
@@ -290,7 +290,7 @@ class RaftAgentTest {
         }
         assertTrue(applied[0] < 50, "the state machine is behind: " + applied[0]);
         final long[] read = {0};
-        alone.offerRead(new ReadCompletion() {
+        alone.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
             public void onReadable(long readIndex) {
                 assertEquals(101, readIndex);

@@ -62,7 +62,7 @@ class RaftNodeTest {
     /** The node leads and has committed its no-op. */
     private RaftNode<Integer> started() {
         start();
-        while (node.awaitReadable(LONG) instanceof ReadOutcome.NotReadable) {
+        while (node.awaitReadable(Reading.LEADER, LONG) instanceof ReadOutcome.NotReadable) {
             Thread.onSpinWait(); // it has not elected itself yet
         }
         return node;
@@ -101,10 +101,10 @@ class RaftNodeTest {
         started();
         for (int i = 1; i <= 50; i++) {
             node.propose(command(), LONG);
-            assertEquals(new ReadOutcome.Readable(1 + i), node.awaitReadable(LONG));
+            assertEquals(new ReadOutcome.Readable(1 + i), node.awaitReadable(Reading.LEADER, LONG));
             assertEquals(i, applied.get());
         }
-        assertEquals(new ReadOutcome.Readable(51), node.readableAsync().join());
+        assertEquals(new ReadOutcome.Readable(51), node.readableAsync(Reading.LEADER).join());
     }
 
     @Test
@@ -164,7 +164,7 @@ class RaftNodeTest {
         assertEquals(2, status.appliedIndex());
         assertEquals(1, applied.get(), "nothing is skipped and nothing after it applied");
         assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), node.propose(command(), LONG));
-        assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1), node.awaitReadable(LONG));
+        assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1), node.awaitReadable(Reading.LEADER, LONG));
         assertTrue(storage.closed);
         assertTrue(transport.closed);
     }
@@ -255,7 +255,7 @@ class RaftNodeTest {
         started();
         final ConcurrentLinkedQueue<Object> seen = new ConcurrentLinkedQueue<>();
         final CompletableFuture<Void> told = new CompletableFuture<>();
-        node.offerRead(new ReadCompletion() {
+        node.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
             public void onReadable(long readIndex) {
                 final long before = System.nanoTime();

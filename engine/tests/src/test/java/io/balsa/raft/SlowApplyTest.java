@@ -63,13 +63,15 @@ class SlowApplyTest {
         assertEquals(committed(50), answers.counts(), "and answers nothing of it, since nothing is applied");
         assertTrue(status.slowApplies().count() >= 1, "more only where this machine let another call wait");
         assertTrue(status.slowApplies().longestMs() > ELECTION.toMillis(), status.toString());
-        assertEquals(new ReadOutcome.TimedOut(), group.node(leader).awaitReadable(Duration.ofMillis(10)));
+        assertEquals(new ReadOutcome.TimedOut(),
+            group.node(leader).awaitReadable(Reading.LEADER, Duration.ofMillis(10)));
         group.machine(leader).release();
         group.until(() -> answers.all().size() == 100, "all are answered");
         assertEquals(committed(100), answers.counts());
         assertEquals(IntStream.range(0, 100).boxed().toList(), answers.replies());
         assertEquals(new Outcome.Committed<>(status.lastIndex() + 1, 100), group.propose(leader, 100));
-        assertEquals(ReadOutcome.Readable.class, group.node(leader).awaitReadable(NodeGroup.LONG).getClass());
+        assertEquals(ReadOutcome.Readable.class,
+            group.node(leader).awaitReadable(Reading.LEADER, NodeGroup.LONG).getClass());
         assertArrayEquals(terms, terms());
         group.allApplied(101, 1, 2, 3);
         group.endsWith(101);

@@ -96,7 +96,7 @@ class StateChecksTest {
         assertFalse(group.failureOf(3).contains("\n"));
         final RaftStatus.StateCheck check = group.agent(3).status().stateCheck();
         assertTrue(group.failureOf(3).contains(Long.toHexString(check.agreedHash())), "the majority's digest");
-        assertEquals(RaftNode.STOPPED, group.agent(3).offerRead(new NoRead()), "it serves nothing");
+        assertEquals(RaftNode.STOPPED, group.agent(3).offerRead(Reading.LEADER, new NoRead()), "it serves nothing");
         assertGoesOn(group, 1, 2);
     }
 

@@ -147,7 +147,7 @@ class TimeOfCommandsTest {
         group.elect(1);
         group.runsFor(500);
         final long lastIndex = group.log(1).lastIndex();
-        final CompletableFuture<LookOutcome<Long>> read = group.agent(1).look(machines[1]::now);
+        final CompletableFuture<LookOutcome<Long>> read = group.agent(1).look(machines[1]::now, Reading.LEADER);
         group.runsUntil(read::isDone, "the read is answered");
         assertInstanceOf(LookOutcome.Seen.class, read.join());
         assertEquals(lastIndex, group.log(1).lastIndex());

@@ -232,7 +232,7 @@ class TurnsTest {
             away(1, 30);
             assertEquals(applied, consumers.getFirst().commands);
             return true;
-        }));
+        }, Reading.LEADER));
         assertEquals(3, applied.size());
     }
 
@@ -309,7 +309,7 @@ class TurnsTest {
             group.runsFor(1);
             assertFalse(more.stream().anyMatch(CompletableFuture::isDone));
             return true;
-        }));
+        }, Reading.LEADER));
         group.runsFor(10);
         assertEquals(1024, looksRun);
     }

@@ -90,7 +90,7 @@ class UserCodeTest {
             .proposalBytes(1 << 16).maxPending(64).stateHashEvery(2)
             .electionTimeout(Duration.ofMillis(100)).heartbeatInterval(Duration.ofMillis(10)).build(), storage,
             transport, machine);
-        while (node.awaitReadable(LONG) instanceof ReadOutcome.NotReadable) {
+        while (node.awaitReadable(Reading.LEADER, LONG) instanceof ReadOutcome.NotReadable) {
             Thread.onSpinWait(); // it has not elected itself yet
         }
     }
@@ -154,7 +154,7 @@ class UserCodeTest {
         assertEquals(new LookOutcome.Seen<>(11, 10), node.look(() -> {
             Thread.currentThread().interrupt();
             return machine.count;
-        }, LONG));
+        }, Reading.LEADER, LONG));
         assertInstanceOf(Outcome.Committed.class, propose());
     }
 
@@ -164,7 +164,7 @@ class UserCodeTest {
         final Interrupting interrupting = new Interrupting();
         for (int i = 0; i < 10; i++) {
             node.offer(new UnsafeBuffer(new byte[1]), 0, 1, interrupting);
-            node.offerRead(interrupting);
+            node.offerRead(Reading.LEADER, interrupting);
             assertInstanceOf(Outcome.Committed.class, propose());
         }
         assertEquals(20, interrupting.told.get());
@@ -269,7 +269,7 @@ class UserCodeTest {
     void aCompletionThatThrowsIsItsCallersTroubleAlone() {
         start();
         for (final Throwable thrown : throwables().filter(one -> !(one instanceof OutOfMemoryError)).toList()) {
-            node.offerRead(new InRead(() -> LangUtil.rethrowUnchecked(thrown)));
+            node.offerRead(Reading.LEADER, new InRead(() -> LangUtil.rethrowUnchecked(thrown)));
             assertInstanceOf(Outcome.Committed.class, propose());
         }
         assertTrue(node.status().failure().isEmpty());
@@ -278,7 +278,7 @@ class UserCodeTest {
     @Test
     void aCompletionThatFindsNoMemoryEndsTheNode() {
         start();
-        node.offerRead(new InRead(() -> {
+        node.offerRead(Reading.LEADER, new InRead(() -> {
             throw new OutOfMemoryError("Java heap space");
         }));
         assertTrue(failure().startsWith("this process is out of memory (java.lang.OutOfMemoryError: Java heap space)"),
@@ -326,7 +326,7 @@ class UserCodeTest {
         start();
         final CompletableFuture<Outcome<Integer>> command = node.proposeAsync(new byte[1]);
         awaitUninterrupted(entered);
-        final CompletableFuture<LookOutcome<Integer>> look = node.lookAsync(() -> machine.count);
+        final CompletableFuture<LookOutcome<Integer>> look = node.lookAsync(() -> machine.count, Reading.LEADER);
         final List<String> said = saidWhile(() -> node.close(SHORT_NS));
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), command.join());
         assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.STOPPED, -1), look.join());
@@ -338,7 +338,7 @@ class UserCodeTest {
     void closingInterruptsACompletionThatDoesNotReturn() {
         start();
         final CountDownLatch entered = new CountDownLatch(1);
-        node.offerRead(new InRead(() -> {
+        node.offerRead(Reading.LEADER, new InRead(() -> {
             entered.countDown();
             blockUntilInterrupted();
         }));
@@ -364,7 +364,7 @@ class UserCodeTest {
         start();
         final Told told = new Told(() -> {});
         saidWhile(() -> {
-            node.offerRead(new InRead(this::blockForGood));
+            node.offerRead(Reading.LEADER, new InRead(this::blockForGood));
             told.await("balsa-1: a completion has kept the loop for a second, .* at io\\.balsa\\.raft\\.UserCode.*");
             released.countDown();
         }, told);
@@ -468,7 +468,7 @@ class UserCodeTest {
         final List<String> refused = Collections.synchronizedList(new ArrayList<>());
         final Runnable calls = () -> {
             for (final Supplier<?> call : List.<Supplier<?>>of(() -> node.propose(new byte[1], LONG),
-                () -> node.awaitReadable(LONG), () -> node.look(() -> 1, LONG))) {
+                () -> node.awaitReadable(Reading.LEADER, LONG), () -> node.look(() -> 1, Reading.LEADER, LONG))) {
                 refused.add(assertThrows(IllegalStateException.class, call::get).getMessage());
             }
             node.status();
@@ -480,11 +480,11 @@ class UserCodeTest {
         assertTrue(refused.getFirst().startsWith("propose was called by the state machine or a completion of this "
             + "node, and would wait for itself: use proposeAsync"), refused.getFirst());
         machine.inApply = () -> {};
-        node.offerRead(new InRead(calls));
+        node.offerRead(Reading.LEADER, new InRead(calls));
         assertInstanceOf(LookOutcome.Seen.class, node.look(() -> {
             calls.run();
             return 0;
-        }, LONG));
+        }, Reading.LEADER, LONG));
         assertEquals(9, refused.size());
     }
 

@@ -103,7 +103,7 @@ public interface Replica {
 
             @Override
             public int offerRead(ReadCompletion completion) {
-                return node.offerRead(completion);
+                return node.offerRead(Reading.LEADER, completion);
             }
 
             @Override

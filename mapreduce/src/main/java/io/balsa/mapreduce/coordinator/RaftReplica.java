@@ -11,6 +11,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Levels;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -60,7 +61,7 @@ final class RaftReplica implements Replica {
 
     private void catchUp(long term) {
         askedIn = term;
-        final int code = node.offerRead(new ReadCompletion() {
+        final int code = node.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
             public void onReadable(long readIndex) {
                 caughtUpIn = term;
