@@ -86,7 +86,7 @@ public sealed interface Change {
         return new Upgrade();
     }
 
-    /** Whether the members are as this change wants them, and nothing is under way. */
+    /** Returns whether the members are as this change wants them, and nothing is under way. */
     default boolean isDone(Membership now) {
         final boolean settled = now.members().stream().noneMatch(member -> member.voted() || member.willVote());
         return switch (this) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * @param membersIndex the committed entry that set the members
  * @param term         the leader's term
  * @param turn         rises whenever the leader begins or answers a change, also one that finds nothing to write
+ * @hidden
  */
 @NullMarked
 public record ChangeFence(long membersIndex, long term, long turn) {

@@ -3,7 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.spi.Membership;
 import org.jspecify.annotations.NullMarked;
 
-/** What became of a {@link Change}. */
+/** Says what became of a {@link Change}. */
 @NullMarked
 public sealed interface ChangeOutcome {
     /**

@@ -2,7 +2,11 @@ package io.balsa.raft;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Keeps commands out of the log that the state machine cannot read; see {@link RaftNode#guardedBy}. */
+/**
+ * Keeps commands out of the log that the state machine cannot read; see {@link RaftNode#guardedBy}.
+ *
+ * @hidden
+ */
 @NullMarked
 @FunctionalInterface
 public interface CommandGuard {

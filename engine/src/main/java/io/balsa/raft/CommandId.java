@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record CommandId(long session, long sequence, long firstUnanswered) {
+    /** Checks that {@code sequence} is at least 1, and {@code firstUnanswered} is 1 to {@code sequence}. */
     public CommandId {
         if (!areInRange(sequence, firstUnanswered)) {
             throw new IllegalArgumentException("command id: sequence is at least 1 and firstUnanswered is 1 to sequence"
@@ -25,7 +26,11 @@ public record CommandId(long session, long sequence, long firstUnanswered) {
         this(session, sequence, sequence);
     }
 
-    /** Returns whether the constructor accepts these numbers. */
+    /**
+     * Returns whether the constructor accepts these numbers.
+     *
+     * @hidden
+     */
     public static boolean areInRange(long sequence, long firstUnanswered) {
         return firstUnanswered >= 1 && firstUnanswered <= sequence;
     }

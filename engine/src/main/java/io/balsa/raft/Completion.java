@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public interface Completion<R extends @Nullable Object> {
-    /** See {@link Outcome.Committed}. */
+    /** Hears that the command is durable on a majority and applied here, as in {@link Outcome.Committed}. */
     void onCommitted(long index, R reply);
 
-    /** See {@link Outcome.Rejected}. */
+    /** Hears that the command will never be in the log, as in {@link Outcome.Rejected}. */
     void onRejected(Outcome.Reason reason, int leaderHint);
 
-    /** See {@link Outcome.Indeterminate}. */
+    /** Hears that the command may have been committed, or may yet be, as in {@link Outcome.Indeterminate}. */
     void onIndeterminate(Outcome.Cause cause);
 }

@@ -18,13 +18,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ExactlyOnce {
-    /** A submitted command must be shorter than {@link RaftConfig#maxCommandBytes()} by this many bytes. */
+    /** The bytes by which a submitted command must be shorter than {@link RaftConfig#maxCommandBytes()}. */
     public static final int HEADER_BYTES = SessionEntry.COMMAND_HEADER;
 
     private ExactlyOnce() {
     }
 
-    /** As {@link #of(StateMachine, Codec, SessionLimits)}, with the default limits. */
+    /** Returns the machine with sessions, under {@link SessionLimits#DEFAULT}. */
     public static <R> StateMachine<R> of(StateMachine<R> machine, Codec<R> replies) {
         return of(machine, replies, SessionLimits.DEFAULT);
     }

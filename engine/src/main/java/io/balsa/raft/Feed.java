@@ -35,6 +35,7 @@ public sealed interface Feed<C> {
      * @param next where to go on; the consumer stores it in one step with what it makes of the entries
      */
     record Batch<C>(List<Entry<C>> entries, Position next) implements Feed<C> {
+        /** Copies the list of entries. */
         public Batch {
             entries = List.copyOf(entries);
         }
@@ -42,7 +43,8 @@ public sealed interface Feed<C> {
 
     /**
      * This member cannot go on from the position. Another one may; otherwise the consumer loads the state, by
-     * {@link RaftNode#look} or from a backup, and goes on {@linkplain Position#after after} that state's index.
+     * {@link RaftNode#look(java.util.function.Supplier, Reading, java.time.Duration) look} or from a backup, and goes
+     * on {@linkplain Position#after after} that state's index.
      *
      * @param reason the cause and the cure, in one line
      */
@@ -60,9 +62,10 @@ public sealed interface Feed<C> {
      * @param term      that entry's term, or 0 for any
      */
     record Position(long clusterId, long index, long term) {
-        /** Before the first entry of any group. */
+        /** The position before the first entry of any group. */
         public static final Position START = after(0);
 
+        /** Checks that neither index nor term is negative. */
         public Position {
             if (index < 0 || term < 0) {
                 throw new IllegalArgumentException("position: index and term are at least 0, not " + index + " and "
@@ -78,12 +81,14 @@ public sealed interface Feed<C> {
 
     /** One command or time of the state machine. Its calls of {@code onLevel} are not in the feed. */
     sealed interface Entry<C> {
-        /** Returns its index in the log. Indexes rise, and leave out the entries that the machine did not see. */
+        /**
+         * Returns the entry's index in the log. Indexes rise, and leave out the entries that the machine did not see.
+         */
         long index();
 
         /**
-         * Returns its term. The position just behind this entry is made of the batch's {@code next().clusterId()}, the
-         * index and the term.
+         * Returns the entry's term. The position just behind this entry is made of the batch's
+         * {@code next().clusterId()}, the index and the term.
          */
         long term();
     }

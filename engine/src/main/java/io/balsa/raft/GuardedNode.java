@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public interface GuardedNode<R extends @Nullable Object> {
-    /** Returns the node, {@linkplain RaftNode#guardedBy guarded}; the same object at each call. */
+    /** Returns the node, which refuses commands that the state machine cannot read; the same object at each call. */
     RaftNode<R> raft();
 
     /** Returns the codec in which clients get the replies. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * meanwhile.
  *
  * <p>This is no lease: a newer leader may exist before {@link #onEnded} is called. Read the state with
- * {@link RaftNode#look}, and fence what the leader does outside the group with the term.
+ * {@link RaftNode#read}, and fence what the leader does outside the group with the term.
  */
 @NullMarked
 @FunctionalInterface

@@ -4,7 +4,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a function of the state: see {@link RaftNode#look}.
+ * Says what came of a {@link RaftNode#look(java.util.function.Supplier, Reading, java.time.Duration) look} at the
+ * state.
  *
  * @param <T> the function's result
  */
@@ -22,7 +23,7 @@ public sealed interface LookOutcome<T extends @Nullable Object> {
     record NotReadable<T extends @Nullable Object>(Outcome.Reason reason, int leaderHint) implements LookOutcome<T> {
     }
 
-    /** No answer within the caller's time. The function is still running, or never will. */
+    /** The caller's time ran out before the answer. The function is still running, or never will. */
     record TimedOut<T extends @Nullable Object>() implements LookOutcome<T> {
     }
 }

@@ -4,25 +4,25 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a command. "Failed" is not among them: either it was not and never will be applied
- * ({@link Rejected}), or this node cannot tell ({@link Indeterminate}) and only a later read, or a retry under the same
- * session and sequence number, finds out.
+ * Says what became of a command that was proposed at the leader. "Failed" is not among them: either it was not and
+ * never will be applied ({@link Rejected}), or this node cannot tell ({@link Indeterminate}) and only a later read, or
+ * a retry under the same session and sequence number, finds out.
  *
  * @param <R> the state machine's result
  */
 @NullMarked
 public sealed interface Outcome<R extends @Nullable Object> {
-    /** Durable on a majority and applied here; {@code reply} is what the state machine returned. */
+    /** The command is durable on a majority and applied here; {@code reply} is what the state machine returned. */
     record Committed<R extends @Nullable Object>(long index, R reply) implements Outcome<R> {
     }
 
-    /** Not in the log and never will be. */
+    /** The command is not in the log, and never will be. */
     record Rejected<R extends @Nullable Object>(Reason reason, int leaderHint) implements Outcome<R> {
-        /** No leader is known here now. */
+        /** The hint of a member that knows no leader. */
         public static final int NO_LEADER = -1;
     }
 
-    /** May have been committed, or may yet be. */
+    /** The command may have been committed, or may yet be. */
     record Indeterminate<R extends @Nullable Object>(Cause cause) implements Outcome<R> {
     }
 
@@ -32,7 +32,7 @@ public sealed interface Outcome<R extends @Nullable Object> {
         NOT_LEADER,
         /** Too much is under way; try again a little later. */
         OVERLOADED,
-        /** Longer than {@link RaftConfig#maxCommandBytes()}. */
+        /** The command is longer than {@link RaftConfig#maxCommandBytes()}. */
         TOO_LARGE,
         /** The leader's disk is full. */
         DISK_FULL,

@@ -66,7 +66,7 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * One duty cycle.
+     * Runs one duty cycle.
      *
      * @param cycleNowNs the time in nanoseconds of one monotonic clock, never negative. In a group with a lease, read
      *                   the clock anew for each call: a cached time can make {@link Reading#LEASE} stale. A time that
@@ -80,33 +80,41 @@ public final class RaftAgent<R> {
         return cycle.doWork(cycleNowNs);
     }
 
-    /** As {@link RaftNode#offer}. Any thread. */
+    /** Proposes a command at the leader without allocating. See {@link RaftNode#offer}. Any thread. */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         return proposals.offer(buffer, offset, length, completion);
     }
 
     /**
-     * As {@link RaftNode#submitAsync(byte[], Duration)}. Any thread; the future completes at once, or within
-     * {@link #doWork} or {@link #close}.
+     * Applies a command exactly once, from any member. See {@link RaftNode#submitAsync(byte[], Duration)}. Any thread;
+     * the future completes at once, or within {@link #doWork} or {@link #close}.
      */
     public CompletableFuture<SubmitOutcome<R>> submit(byte[] command, Duration timeout) {
         return parts.submissions().offer(Submission.<R>of(command, timeout)).outcome;
     }
 
-    /** As above, in a client's session. Any thread. */
+    /**
+     * Applies a command exactly once under the caller's id. See
+     * {@link RaftNode#submitAsync(CommandId, byte[], Duration)}. Any thread.
+     */
     public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
         return parts.submissions().offer(Submission.<R>of(id, command, timeout)).outcome;
     }
 
     /**
-     * As {@link RaftNode#stream()}. Any thread; its calls never wait, and its futures complete at once, or within
-     * {@link #doWork} or {@link #close}.
+     * Opens a stream whose commands are applied in the order of the calls, each once. See {@link RaftNode#stream()}.
+     * Any thread; its calls never wait, and its futures complete at once, or within {@link #doWork} or {@link #close}.
      */
     public CommandStream<byte[], R> stream() {
         return parts.openStream().forCallers(Function.identity(), () -> {}, Runnable::run, () -> false);
     }
 
-    /** As {@link RaftNode#submitInOrder}. Any thread; each completes as {@link #submit(byte[], Duration)} does. */
+    /**
+     * Makes one attempt at commands of a stream that runs elsewhere. See {@link RaftNode#submitInOrder}. Any thread;
+     * each completes as {@link #submit(byte[], Duration)} does.
+     *
+     * @hidden
+     */
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
                                                                    Duration timeout) {
         final List<CompletableFuture<SubmitOutcome<R>>> outcomes = new ArrayList<>(commands.size());
@@ -122,55 +130,68 @@ public final class RaftAgent<R> {
         return outcomes;
     }
 
-    /** As above, for one command. */
+    /**
+     * Makes one attempt at one command of a stream that runs elsewhere.
+     *
+     * @hidden
+     */
     public CompletableFuture<SubmitOutcome<R>> submitInOrder(CommandId id, byte[] command, Duration timeout) {
         return parts.submissions().offer(Submission.<R>inOrder(id, command, timeout)).outcome;
     }
 
-    /** As {@link RaftNode#streamWindow}. Any thread. */
+    /**
+     * As {@link RaftNode#streamWindow}. Any thread.
+     *
+     * @hidden
+     */
     public int streamWindow() {
         return parts.streamWindow();
     }
 
-    /** As {@link RaftNode#enableFeed}, without waiting. Any thread. */
+    /** Makes the group record what its feed needs. See {@link RaftNode#enableFeed}. Any thread. */
     public CompletableFuture<SubmitOutcome<Long>> enableFeed(Duration timeout) {
         return parts.submissions().offer(Submission.ofFeed(timeout)).outcome;
     }
 
     /**
-     * As {@link RaftNode#feedAsync}. Any thread; the future completes within {@link #doWork} or {@link #close}, or at
-     * once when the agent is closed.
+     * Returns a future of what this member has applied after a position. See {@link RaftNode#feed}. Any thread; the
+     * future completes within {@link #doWork} or {@link #close}, or at once when the agent is closed.
      */
     public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout) {
         return parts.feeds.ask(position, maxBytes, timeout);
     }
 
-    /** As {@link RaftNode#openSession}, without waiting. Any thread. */
+    /** Opens a session for a client. See {@link RaftNode#openSession}. Any thread. */
     public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
         return parts.submissions().offer(Submission.ofSession(timeout)).outcome;
     }
 
-    /** As {@link RaftNode#closeSession}, without waiting. Any thread. */
+    /** Closes a session and frees its replies. See {@link RaftNode#closeSession}. Any thread. */
     public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
         return parts.submissions().offer(Submission.ofClose(session, timeout)).outcome;
     }
 
     /**
-     * Asks to read what is committed now; see {@link RaftNode#awaitReadable}. Any thread.
+     * Tells a completion when the leader's state shows every command committed before this call. Any thread.
      *
-     * @return {@link RaftNode#ACCEPTED}, {@link RaftNode#OVERLOADED} or {@link RaftNode#STOPPED}
+     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
+     *             {@link #offerRead(Reading, ReadCompletion)} for the same behaviour.
      */
+    @Deprecated
     public int offerRead(ReadCompletion completion) {
         return offerRead(Reading.LEADER, completion);
     }
 
-    /** As {@link RaftNode#offerRead(Reading, ReadCompletion)}. Any thread. */
+    /**
+     * Tells a completion when this member's state is as new as {@code reading} says. See
+     * {@link RaftNode#offerRead(Reading, ReadCompletion)}. Any thread.
+     */
     public int offerRead(Reading reading, ReadCompletion completion) {
         return proposals.offerRead(reading, completion);
     }
 
     /**
-     * By the clock of {@link #doWork}, all that was committed before this time is applied here. Any thread.
+     * Returns a time, by the clock of {@link #doWork}, such that all earlier commits are applied here. Any thread.
      *
      * @return {@link Long#MIN_VALUE} while that is not known
      */
@@ -179,16 +200,23 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Runs a function of the state between two commands; see {@link RaftNode#look}. Any thread.
+     * Runs a function of the leader's state between two commands. Any thread.
      *
-     * @return completes within {@link #doWork} or {@link #close}, or at once when the agent is closed; exceptionally
-     *         with what the function threw. Once it is cancelled, the function is not begun
+     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
+     *             {@link #look(Supplier, Reading)} for the same behaviour.
      */
+    @Deprecated
     public <T> CompletableFuture<LookOutcome<T>> look(Supplier<? extends T> function) {
         return look(function, Reading.LEADER);
     }
 
-    /** As {@link RaftNode#look(Supplier, Reading, java.time.Duration)}, without waiting. Any thread. */
+    /**
+     * Runs a function of the state between two commands, once the state is as new as {@code reading} says. See
+     * {@link RaftNode#look(Supplier, Reading, Duration)}. Any thread.
+     *
+     * @return completes within {@link #doWork} or {@link #close}, or at once when the agent is closed; exceptionally
+     *         with what the function threw. Once it is cancelled, the function is not begun
+     */
     public <T> CompletableFuture<LookOutcome<T>> look(Supplier<? extends T> function, Reading reading) {
         return parts.looks.ask(function, reading, proposals);
     }
@@ -206,55 +234,79 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * As {@link RaftNode#takeSnapshot}. Any thread; the future completes within {@link #doWork} or {@link #close}, or
-     * at once when the agent is closed.
+     * Writes the present state to a snapshot in the background. See {@link RaftNode#takeSnapshot}. Any thread; the
+     * future completes within {@link #doWork} or {@link #close}, or at once when the agent is closed.
      */
     public CompletableFuture<Long> takeSnapshot() {
         return parts.snapshots.request();
     }
 
-    /** As {@link RaftNode#openSnapshot}. Any thread. */
+    /**
+     * As {@link RaftNode#openSnapshot}. Any thread.
+     *
+     * @hidden
+     */
     public Optional<OpenSnapshot> openSnapshot() {
         return parts.openSnapshot();
     }
 
     /**
-     * As {@link RaftNode#changeAsync}. Any thread; the future completes within {@link #doWork} or {@link #close}, or at
-     * once when the agent is closed.
+     * Changes the members of the group. See {@link RaftNode#change}. Any thread; the future completes within
+     * {@link #doWork} or {@link #close}, or at once when the agent is closed.
      */
     public CompletableFuture<ChangeOutcome> change(Change change) {
         return parts.changes.ask(change);
     }
 
-    /** As above, for {@link RaftNode#changeAsync(Change, ChangeFence)}. Any thread. */
+    /**
+     * Changes the members for a remote sender; see {@link RaftNode#changeAsync(Change, ChangeFence)}. Any thread.
+     *
+     * @hidden
+     */
     public CompletableFuture<ChangeOutcome> change(Change change, ChangeFence fence) {
         return parts.changes.ask(change, Objects.requireNonNull(fence, "fence"));
     }
 
-    /** As {@link RaftNode#setLeaseAsync}. Any thread. */
+    /**
+     * As {@link RaftNode#setLeaseAsync}. Any thread.
+     *
+     * @hidden
+     */
     public CompletableFuture<ChangeOutcome> setLease(Duration length, ChangeFence fence) {
         return parts.changes.ask(ChangeFields.ofLease(length), Objects.requireNonNull(fence, "fence"));
     }
 
-    /** As {@link RaftNode#setPrioritiesAsync}. Any thread. */
+    /**
+     * As {@link RaftNode#setPrioritiesAsync}. Any thread.
+     *
+     * @hidden
+     */
     public CompletableFuture<ChangeOutcome> setPriorities(Map<Integer, Integer> priorities, ChangeFence fence) {
         return parts.changes.ask(ChangeFields.ofPriorities(priorities), Objects.requireNonNull(fence, "fence"));
     }
 
-    /** As {@link RaftNode#changeFence}. */
+    /**
+     * As {@link RaftNode#changeFence}.
+     *
+     * @hidden
+     */
     public Optional<ChangeFence> changeFence() {
         return parts.changes.fence(status());
     }
 
     /**
-     * As {@link RaftNode#setLease}; completes as {@link #change} does. Any thread. An agent has no wall clock, so its
-     * lease relies on the clock of {@link #doWork} alone. Every member must read that clock anew for each call.
+     * Gives the group a read lease. See {@link RaftNode#setLease}; it completes as {@link #change(Change)} does. Any
+     * thread. An agent has no wall clock, so its lease relies on the clock of {@link #doWork} alone. Every member must
+     * read that clock anew for each call.
      */
     public CompletableFuture<ChangeOutcome> setLease(Duration length) {
         return parts.changes.ask(ChangeFields.ofLease(length));
     }
 
-    /** As {@link RaftNode#setPriorities}; completes as {@link #change} does. Any thread. */
+    /**
+     * Sets the priorities that say which members should lead. See {@link RaftNode#setPriorities}; it completes as
+     * {@link #change(Change)} does. Any thread.
+     */
     public CompletableFuture<ChangeOutcome> setPriorities(Map<Integer, Integer> priorities) {
         return parts.changes.ask(ChangeFields.ofPriorities(priorities));
     }
@@ -263,14 +315,16 @@ public final class RaftAgent<R> {
      * Returns when this leader's lease ends, by the clock of {@link #doWork}; {@link Long#MIN_VALUE} without one. It
      * serves checks and displays only. Read with {@link Reading#LEASE}: the state machine can lack committed commands
      * while the lease is valid.
+     *
+     * @hidden
      */
     public long leaseEndNs() {
         return parts.reads.leaseEndNs();
     }
 
     /**
-     * As {@link RaftNode#handOver}. Any thread; the future completes within {@link #doWork} or {@link #close}, or at
-     * once when the agent is closed.
+     * Transfers leadership without the pause of an election. See {@link RaftNode#handOver}. Any thread; the future
+     * completes within {@link #doWork} or {@link #close}, or at once when the agent is closed.
      *
      * @param to {@link Outcome.Rejected#NO_LEADER} for the best there is
      */
@@ -278,27 +332,31 @@ public final class RaftAgent<R> {
         return parts.handOvers.ask(to).outcome();
     }
 
-    /** As {@link RaftNode#restartStages}. Any thread. */
+    /**
+     * As {@link RaftNode#restartStages}. Any thread.
+     *
+     * @hidden
+     */
     public void restartStages() {
         parts.stages.restart();
     }
 
-    /** As {@link RaftNode#leadership}. Any thread. */
+    /** Returns who leads and at which level. See {@link RaftNode#leadership}. Any thread. */
     public Leadership leadership() {
         return parts.leadership.get();
     }
 
-    /** As {@link RaftNode#config}. Any thread. */
+    /** Returns the settings that this agent was made with. Any thread. */
     public RaftConfig config() {
         return parts.config;
     }
 
-    /** The node as it is now. */
+    /** Returns the member's present status. */
     public RaftStatus status() {
         return cycle.status();
     }
 
-    /** Ends as {@link #close} does, and keeps the reason for {@link #status}. */
+    /** Closes the agent, and keeps the reason for {@link #status}. */
     public void fail(String reason) {
         cycle.keepReason(reason);
         close();

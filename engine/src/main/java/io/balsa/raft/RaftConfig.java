@@ -66,6 +66,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
                          boolean thrifty, Set<EntryId> passedOver) {
+    /** Checks each value against its bounds. */
     public RaftConfig {
         passedOver = Set.copyOf(passedOver);
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
@@ -95,7 +96,12 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         require(advertise.length() <= 255, "advertise: at most 255 characters");
     }
 
-    /** Makes a configuration that passes over no entry. */
+    /**
+     * Makes a configuration that passes over no entry.
+     *
+     * @deprecated Use {@link #builder}, which names each value.
+     */
+    @Deprecated
     public RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
                       boolean preVote, boolean checkQuorum, boolean noOpPerTerm, int maxCommandBytes, int windowBytes,
                       int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
@@ -121,51 +127,110 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver);
     }
 
-    /** The defaults for node {@code nodeId} of {@code members}. */
+    /** Returns the defaults for member {@code nodeId} of {@code members}. */
     public static RaftConfig of(int nodeId, Iterable<Integer> members) {
         return builder(nodeId, members).build();
     }
 
+    /**
+     * Returns this configuration with other timeouts.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#electionTimeout} and {@link Builder#heartbeatInterval}.
+     */
+    @Deprecated
     public RaftConfig withTimeouts(Duration electionTimeout, Duration heartbeatInterval) {
         return toBuilder().electionTimeout(electionTimeout).heartbeatInterval(heartbeatInterval).build();
     }
 
+    /**
+     * Returns this configuration with other rules of Raft.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#preVote}, {@link Builder#checkQuorum} and
+     *             {@link Builder#noOpPerTerm}.
+     */
+    @Deprecated
     public RaftConfig withRules(boolean preVote, boolean checkQuorum, boolean noOpPerTerm) {
         return toBuilder().preVote(preVote).checkQuorum(checkQuorum).noOpPerTerm(noOpPerTerm).build();
     }
 
+    /**
+     * Returns this configuration with other limits.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#maxCommandBytes}, {@link Builder#windowBytes},
+     *             {@link Builder#proposalBytes} and {@link Builder#maxPending}.
+     */
+    @Deprecated
     public RaftConfig withLimits(int maxCommandBytes, int windowBytes, int proposalBytes, int maxPending) {
         return toBuilder().maxCommandBytes(maxCommandBytes).windowBytes(windowBytes).proposalBytes(proposalBytes)
             .maxPending(maxPending).build();
     }
 
+    /**
+     * Returns this configuration with another distance between state hashes.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#stateHashEvery}.
+     */
+    @Deprecated
     public RaftConfig withStateHashEvery(int stateHashEvery) {
         return toBuilder().stateHashEvery(stateHashEvery).build();
     }
 
-    /** See {@link #snapshotEveryBytes} and {@link #keepLogBytes}. */
+    /**
+     * Returns this configuration with other sizes for snapshots and the kept log.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#snapshotEveryBytes} and {@link Builder#keepLogBytes}.
+     */
+    @Deprecated
     public RaftConfig withSnapshots(long snapshotEveryBytes, long keepLogBytes) {
         return toBuilder().snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(keepLogBytes).build();
     }
 
+    /**
+     * Returns this configuration with another pace for sending snapshots.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#snapshotBytesPerSecond}.
+     */
+    @Deprecated
     public RaftConfig withSnapshotBytesPerSecond(long snapshotBytesPerSecond) {
         return toBuilder().snapshotBytesPerSecond(snapshotBytesPerSecond).build();
     }
 
+    /**
+     * Returns this configuration with another timeout for a stalled disk.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#diskStallTimeout}.
+     */
+    @Deprecated
     public RaftConfig withDiskStallTimeout(Duration diskStallTimeout) {
         return toBuilder().diskStallTimeout(diskStallTimeout).build();
     }
 
+    /**
+     * Returns this configuration with another text for the peers.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#advertise}.
+     */
+    @Deprecated
     public RaftConfig withAdvertise(String advertise) {
         return toBuilder().advertise(advertise).build();
     }
 
-    /** For one start of each member, and never otherwise: see {@link #unsafeRecovery}. */
+    /**
+     * Returns this configuration with or without unsafe recovery.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#unsafeRecovery}.
+     */
+    @Deprecated
     public RaftConfig withUnsafeRecovery(boolean unsafeRecovery) {
         return toBuilder().unsafeRecovery(unsafeRecovery).build();
     }
 
-    /** See {@link #thrifty}. */
+    /**
+     * Returns this configuration with or without less frequent polling.
+     *
+     * @deprecated Use {@link #toBuilder()} with {@link Builder#thrifty}.
+     */
+    @Deprecated
     public RaftConfig withThrift(boolean thrifty) {
         return toBuilder().thrifty(thrifty).build();
     }
@@ -204,107 +269,142 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private Builder() {
         }
 
+        /** Sets this member's id, which must be one of the {@link #members}. */
         public Builder nodeId(int nodeId) {
             this.nodeId = nodeId;
             return this;
         }
 
+        /** Sets the ids of all voters: 1 to 63 ids, each from 0 to 65,535. */
         public Builder members(Iterable<Integer> members) {
             this.members = new TreeSet<>();
             members.forEach(this.members::add);
             return this;
         }
 
+        /** Sets the least silence of a leader after which a follower campaigns; 300 ms by default. */
         public Builder electionTimeout(Duration electionTimeout) {
             this.electionTimeout = electionTimeout;
             return this;
         }
 
+        /**
+         * Sets how often an idle leader sends heartbeats; 50 ms by default, and at most a third of the election
+         * timeout.
+         */
         public Builder heartbeatInterval(Duration heartbeatInterval) {
             this.heartbeatInterval = heartbeatInterval;
             return this;
         }
 
+        /** Says whether a member asks the others before it campaigns; true by default, and false only in tests. */
         public Builder preVote(boolean preVote) {
             this.preVote = preVote;
             return this;
         }
 
+        /** Says whether a leader that hears no majority steps down; true by default, and false only in tests. */
         public Builder checkQuorum(boolean checkQuorum) {
             this.checkQuorum = checkQuorum;
             return this;
         }
 
+        /** Says whether a new leader opens its term with a no-op; true by default, and false only in tests. */
         public Builder noOpPerTerm(boolean noOpPerTerm) {
             this.noOpPerTerm = noOpPerTerm;
             return this;
         }
 
+        /** Sets the length of the longest command; by default 2 MiB less 64 bytes, which is also the most. */
         public Builder maxCommandBytes(int maxCommandBytes) {
             this.maxCommandBytes = maxCommandBytes;
             return this;
         }
 
+        /** Sets how many bytes of entries a follower may be sent before they are durable there; 4 MiB by default. */
         public Builder windowBytes(int windowBytes) {
             this.windowBytes = windowBytes;
             return this;
         }
 
+        /** Sets how many bytes of commands may wait for the loop thread; a power of two, 16 MiB by default. */
         public Builder proposalBytes(int proposalBytes) {
             this.proposalBytes = proposalBytes;
             return this;
         }
 
+        /** Sets how many commands and reads may be under way at once; 65,536 by default. */
         public Builder maxPending(int maxPending) {
             this.maxPending = maxPending;
             return this;
         }
 
+        /** Sets how long one duty cycle may spend applying entries; 500 microseconds by default. */
         public Builder applyBudget(Duration applyBudget) {
             this.applyBudget = applyBudget;
             return this;
         }
 
+        /** Sets after how many entries the members compare their state hashes; 1,024 by default, and 0 for never. */
         public Builder stateHashEvery(int stateHashEvery) {
             this.stateHashEvery = stateHashEvery;
             return this;
         }
 
+        /** Sets after how many bytes of entries a snapshot is taken; 256 MiB by default, and 0 for only on request. */
         public Builder snapshotEveryBytes(long snapshotEveryBytes) {
             this.snapshotEveryBytes = snapshotEveryBytes;
             return this;
         }
 
+        /**
+         * Sets how much log is kept before the newest snapshot, for followers and feeds that lag; 64 MiB by default.
+         */
         public Builder keepLogBytes(long keepLogBytes) {
             this.keepLogBytes = keepLogBytes;
             return this;
         }
 
+        /** Sets the pace at which a follower is sent a snapshot; 128 MiB a second by default. */
         public Builder snapshotBytesPerSecond(long snapshotBytesPerSecond) {
             this.snapshotBytesPerSecond = snapshotBytesPerSecond;
             return this;
         }
 
+        /** Sets how long a leader's disk may stall before the leader steps down; 5 s by default. */
         public Builder diskStallTimeout(Duration diskStallTimeout) {
             this.diskStallTimeout = diskStallTimeout;
             return this;
         }
 
+        /** Sets a text of up to 255 characters that the peers see, such as this member's address for clients. */
         public Builder advertise(String advertise) {
             this.advertise = advertise;
             return this;
         }
 
+        /**
+         * Lets the group go on with the longest log that is left, which may lose acknowledged entries. Set it for one
+         * start of each member, and never otherwise: see {@link RaftConfig#unsafeRecovery()}.
+         */
         public Builder unsafeRecovery(boolean unsafeRecovery) {
             this.unsafeRecovery = unsafeRecovery;
             return this;
         }
 
+        /**
+         * Says whether a node that cannot be woken polls less often, which frees the processor and slows commits; false
+         * by default.
+         */
         public Builder thrifty(boolean thrifty) {
             this.thrifty = thrifty;
             return this;
         }
 
+        /**
+         * Names the entries whose commands the state machine is never given; the same on all members, and none by
+         * default.
+         */
         public Builder passedOver(Set<EntryId> passedOver) {
             this.passedOver = passedOver;
             return this;

@@ -32,21 +32,37 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a Raft group, embedded in this process. Any thread may call it; blocking calls are made for virtual
- * threads. All consensus work happens on one platform thread at a time, of two that the node starts and owns: while the
- * state machine is slow in one of them, the other goes on with everything else.
+ * Runs one member of a Raft group in this process. Most programs need only the first three of these calls:
+ *
+ * <table class="striped">
+ * <caption>The calls that write and read</caption>
+ * <tr><th>to <th>call <th>at
+ * <tr><td>apply a command exactly once <td>{@link #submit(byte[], Duration) submit} <td>any member
+ * <tr><td>apply many commands in order <td>{@link #stream() stream} <td>any member
+ * <tr><td>read linearizably <td>{@link #read read} <td>any member
+ * <tr><td>read by lease, or from an older state <td>{@link #look(Supplier, Reading, Duration) look}
+ * <td>the members that its {@link Reading} allows
+ * <tr><td>write without allocation <td>{@link #offer offer} <td>the leader
+ * </table>
+ *
+ * <p>{@code submit} and {@code stream} need a state machine of {@link ExactlyOnce}; without one, use
+ * {@link #propose(byte[], Duration) propose} at the leader. A call that ends in {@code Async} returns a future.
+ *
+ * <p>Any thread may call a node; blocking calls are made for virtual threads. All consensus work happens on one
+ * platform thread at a time, of two that the node starts and owns: while the state machine is slow in one of them, the
+ * other goes on with everything else.
  *
  * @param <R> the state machine's result
  */
 @NullMarked
 public final class RaftNode<R extends @Nullable Object> implements AutoCloseable {
-    /** {@link #offer}: accepted; the completion will be called. */
+    /** Says that {@link #offer} or {@code offerRead} took the call, and will call its completion. */
     public static final int ACCEPTED = Proposals.ACCEPTED;
-    /** {@link #offer}: too much is under way; nothing was taken. */
+    /** Says that {@link #offer} or {@code offerRead} took nothing, since too much is under way. */
     public static final int OVERLOADED = Proposals.OVERLOADED;
-    /** {@link #offer}: longer than {@link RaftConfig#maxCommandBytes()}; nothing was taken. */
+    /** Says that {@link #offer} took nothing, since the command exceeds {@link RaftConfig#maxCommandBytes()}. */
     public static final int TOO_LARGE = Proposals.TOO_LARGE;
-    /** {@link #offer}: the node is closed or has stopped; nothing was taken. */
+    /** Says that {@link #offer} or {@code offerRead} took nothing, since the node is closed or has stopped. */
     public static final int STOPPED = Proposals.STOPPED;
 
     private final NodeRunner<R> runner;
@@ -64,8 +80,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Starts a node. It owns {@code storage} and {@code transport} from here on and closes them with itself, also when
-     * starting fails.
+     * Starts a node on this storage and transport. It owns {@code storage} and {@code transport} from here on and
+     * closes them with itself, also when starting fails.
      *
      * @throws RaftException when storage, transport and configuration do not belong together
      */
@@ -90,6 +106,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Returns the same member behind a guard, for callers whose bytes may be wrong. There, each call that proposes,
      * offers or submits throws the guard's {@link IllegalArgumentException} for a refused command, and has no effect.
      * Calls of this object stay as they are, and a guard that it has checks last.
+     *
+     * @hidden
      */
     public RaftNode<R> guardedBy(CommandGuard first) {
         Objects.requireNonNull(first, "guard");
@@ -105,8 +123,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Proposes a command and waits until it is applied here, refused, or {@code timeout} has passed. While the machine
-     * lags, a command that would wait for more than half of that time is refused at once, as {@code OVERLOADED}.
+     * Proposes a command at the leader, and waits until it is applied, refused, or {@code timeout} has passed. While
+     * the machine lags, a command that would wait for more than half of that time is refused at once, as
+     * {@code OVERLOADED}.
      */
     public Outcome<R> propose(DirectBuffer buffer, int offset, int length, Duration timeout) {
         runner.refuseToWaitForItself("propose", "proposeAsync");
@@ -115,16 +134,20 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             runner.parts().proposals.refuses(timeout) ? OVERLOADED : offer(buffer, offset, length, waiter), timeout);
     }
 
-    /** As {@link #propose(DirectBuffer, int, int, Duration)}. */
+    /**
+     * Proposes a whole array at the leader, and waits for the outcome. The rules are those of
+     * {@link #propose(DirectBuffer, int, int, Duration)}.
+     */
     public Outcome<R> propose(byte[] command, Duration timeout) {
         return propose(new UnsafeBuffer(command), 0, command.length, timeout);
     }
 
     /**
-     * The same without waiting. The command's bytes are copied before this returns. Never completes exceptionally;
-     * completes on a pooled platform thread, so the answer needs no free carrier of virtual threads. What is chained to
-     * it may block, which keeps that platform thread and delays other answers by milliseconds. To move it to a virtual
-     * thread, chain it with {@code thenAcceptAsync(action, executor)} or its like.
+     * Proposes a command at the leader without waiting. The command's bytes are copied before this returns. Never
+     * completes exceptionally; completes on a pooled platform thread, so the answer needs no free carrier of virtual
+     * threads. What is chained to it may block, which keeps that platform thread and delays other answers by
+     * milliseconds. To move it to a virtual thread, chain it with {@code thenAcceptAsync(action, executor)} or its
+     * like.
      */
     public CompletableFuture<Outcome<R>> proposeAsync(byte[] command) {
         final Promise.OfCommit<R> promise = new Promise.OfCommit<>(runner.futures());
@@ -132,8 +155,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * The same without allocation. The command's bytes are copied before this returns. Commands offered by one thread
-     * enter the log in the order offered; after one was rejected a later one may still be accepted.
+     * Proposes a command at the leader without waiting or allocating. The command's bytes are copied before this
+     * returns. Commands offered by one thread enter the log in the order offered; after one was rejected a later one
+     * may still be accepted.
      *
      * @return {@link #ACCEPTED}, {@link #OVERLOADED}, {@link #TOO_LARGE} or {@link #STOPPED}
      */
@@ -153,10 +177,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Has a command applied exactly once, at whichever member this is called. The member passes it to the leader and
-     * repeats it over lost messages and new leaders, until it is applied here or {@code timeout} has passed. Each call
-     * is a new command; a caller that repeats commands itself names them with a {@link CommandId}. While the machine
-     * lags, a command that would wait for more than half of {@code timeout} is rejected at once, as {@code OVERLOADED}.
+     * Applies a command exactly once, from any member, and waits for its outcome. The member passes it to the leader
+     * and repeats it over lost messages and new leaders, until it is applied here or {@code timeout} has passed. Each
+     * call is a new command; a caller that repeats commands itself names them with a {@link CommandId}. While the
+     * machine lags, a command that would wait for more than half of {@code timeout} is rejected at once, as
+     * {@code OVERLOADED}.
      *
      * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
      */
@@ -165,22 +190,28 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return awaitOutcome(Submission.of(admitted(command, Levels.SESSIONS), timeout));
     }
 
-    /** As above, for a client that may repeat the command under its id, also at another member. */
+    /**
+     * Applies a command exactly once, even if the caller repeats it under its id at this or another member. It waits as
+     * {@link #submit(byte[], Duration)} does.
+     */
     public SubmitOutcome<R> submit(CommandId id, byte[] command, Duration timeout) {
         runner.refuseToWaitForItself("submit", "submitAsync");
         return awaitOutcome(Submission.of(id, admitted(command, Levels.SESSIONS), timeout));
     }
 
     /**
-     * Submits without waiting. The bytes are copied before this returns. Commands that are under way together may be
-     * applied in any order, unlike those of a {@link #stream()}. Completes as {@link #proposeAsync} does, and a
-     * heartbeat interval after {@code timeout} at the latest.
+     * Applies a command exactly once, from any member, without waiting. The bytes are copied before this returns.
+     * Commands that are under way together may be applied in any order, unlike those of a {@link #stream()}. Completes
+     * as {@link #proposeAsync} does, and a heartbeat interval after {@code timeout} at the latest.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(byte[] command, Duration timeout) {
         return runner.promise(agent.submit(admitted(command, Levels.SESSIONS), timeout));
     }
 
-    /** As above, for a client that may repeat the command under its id. */
+    /**
+     * Applies a command exactly once under the caller's id, without waiting. It completes as
+     * {@link #submitAsync(byte[], Duration)} does.
+     */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, byte[] command, Duration timeout) {
         return runner.promise(agent.submit(id, admitted(command, Levels.SESSIONS), timeout));
     }
@@ -194,7 +225,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return awaitOutcome(Submission.ofSession(timeout));
     }
 
-    /** The same without waiting; completes as {@link #submitAsync(byte[], Duration)} does. */
+    /**
+     * Opens a session without waiting; completes as {@link #submitAsync(byte[], Duration)} does.
+     *
+     * @hidden
+     */
     public CompletableFuture<SubmitOutcome<Long>> openSessionAsync(Duration timeout) {
         return runner.promise(agent.openSession(timeout));
     }
@@ -209,7 +244,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return awaitOutcome(Submission.ofClose(session, timeout));
     }
 
-    /** Closes a session without waiting; completes as {@link #submitAsync(byte[], Duration)} does. */
+    /**
+     * Closes a session without waiting; completes as {@link #submitAsync(byte[], Duration)} does.
+     *
+     * @hidden
+     */
     public CompletableFuture<SubmitOutcome<Long>> closeSessionAsync(long session, Duration timeout) {
         return runner.promise(agent.closeSession(session, timeout));
     }
@@ -224,7 +263,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return stream(Function.identity());
     }
 
-    /** As above, for commands that {@code encoder} turns into bytes, on the caller's thread. */
+    /**
+     * Opens a stream for commands that {@code encoder} turns into bytes, on the caller's thread. The rules are those of
+     * {@link #stream()}.
+     */
     public <C> CommandStream<C, R> stream(Function<? super C, byte[]> encoder) {
         Objects.requireNonNull(encoder, "encoder");
         final Function<C, byte[]> guarded = command -> admitted(encoder.apply(command), Levels.ORDERED_COMMANDS);
@@ -239,6 +281,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * @param first names the first command; the others have the sequences that follow
      * @return the outcomes, which end with the first command that is rejected at once. Each completes at once, or on
      *         the loop as a {@link Completion} is called: what is chained to it must be short
+     * @hidden
      */
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
                                                                    Duration timeout) {
@@ -253,6 +296,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Returns the window for a {@link StreamAgent}: its share of this member's {@link SessionLimits#replies}.
      *
      * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     * @hidden
      */
     public int streamWindow() {
         return agent.streamWindow();
@@ -287,7 +331,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             () -> new Feed.Batch<>(List.of(), position));
     }
 
-    /** The same without waiting; completes on a pooled thread, exceptionally where {@link #feed} throws. */
+    /**
+     * Returns a future of what this member has applied after a position. It completes on a pooled thread, exceptionally
+     * where {@link #feed} throws.
+     */
     public CompletableFuture<Feed<byte[]>> feedAsync(Feed.Position position, int maxBytes, Duration timeout) {
         return runner.cancellable(agent.feed(position, maxBytes, timeout));
     }
@@ -300,21 +347,25 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Waits until the state machine on this node shows every command committed before this call: what is read from it
-     * after this returns {@link ReadOutcome.Readable} is linearizable (ReadIndex, thesis §6.4). Only a leader that a
-     * majority confirmed after the call began can say so; a follower answers {@link Outcome.Reason#NOT_LEADER}.
+     * Waits until the leader's state shows every command committed before this call.
      *
-     * <p>Later commands go on being applied meanwhile, on another thread. So the caller must read what is safe to
-     * share, and all that belongs together in one step, such as an immutable map in a volatile field. A
-     * {@code HashMap}, or two fields one after the other, show half of a command: read those with {@link #look}.
+     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
+     *             {@link #awaitReadable(Reading, Duration)} for the same behaviour.
      */
+    @Deprecated
     public ReadOutcome awaitReadable(Duration timeout) {
         return awaitReadable(Reading.LEADER, timeout);
     }
 
     /**
-     * As above, at any member and from a state as new as {@code reading} says. A member that lags may be sent a
-     * snapshot at any time, so what the caller reads must come out of {@code restore} in one step as well.
+     * Waits until this member's state is as new as {@code reading} says, so that the caller may read it on its own
+     * thread. With {@link Reading#LEADER} or {@link Reading#ANYWHERE}, what it reads after {@link ReadOutcome.Readable}
+     * is linearizable (ReadIndex, thesis §6.4).
+     *
+     * <p>Later commands go on being applied meanwhile, on another thread. So the caller must read what is safe to
+     * share, and all that belongs together in one step, such as an immutable map in a volatile field. A member that
+     * lags may be sent a snapshot at any time, so that value must come out of {@code restore} in one step as well. A
+     * {@code HashMap}, or two fields one after the other, show half of a command: read those with {@link #read}.
      */
     public ReadOutcome awaitReadable(Reading reading, Duration timeout) {
         runner.refuseToWaitForItself("awaitReadable", "readableAsync");
@@ -322,27 +373,42 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return waiter.outcome(offerRead(reading, waiter), timeout);
     }
 
-    /** The same without waiting; completes as {@link #proposeAsync} does. */
+    /**
+     * Returns a future that completes when the leader's state shows every command committed before this call.
+     *
+     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
+     *             {@link #readableAsync(Reading)} for the same behaviour.
+     */
+    @Deprecated
     public CompletableFuture<ReadOutcome> readableAsync() {
         return readableAsync(Reading.LEADER);
     }
 
-    /** As {@link #awaitReadable(Reading, Duration)}, without waiting. */
+    /**
+     * Returns a future that completes when this member's state is as new as {@code reading} says. It completes as
+     * {@link #proposeAsync} does; {@link #awaitReadable(Reading, Duration)} says what is safe to read.
+     */
     public CompletableFuture<ReadOutcome> readableAsync(Reading reading) {
         final Promise.OfRead promise = new Promise.OfRead(runner.futures());
         return promise.future(offerRead(reading, promise));
     }
 
     /**
-     * The same without allocation.
+     * Tells a completion when the leader's state shows every command committed before this call.
      *
-     * @return {@link #ACCEPTED}, {@link #OVERLOADED} or {@link #STOPPED}
+     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
+     *             {@link #offerRead(Reading, ReadCompletion)} for the same behaviour.
      */
+    @Deprecated
     public int offerRead(ReadCompletion completion) {
         return offerRead(Reading.LEADER, completion);
     }
 
-    /** As above, at any member and from a state as new as {@code reading} says. */
+    /**
+     * Tells a completion when this member's state is as new as {@code reading} says, without waiting or allocating.
+     *
+     * @return {@link #ACCEPTED}, {@link #OVERLOADED} or {@link #STOPPED}
+     */
     public int offerRead(Reading reading, ReadCompletion completion) {
         final int code = agent.offerRead(reading, completion);
         runner.wake();
@@ -361,24 +427,30 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Runs a function of the state machine's state and returns its result: the safe way to read a state that no lock
-     * protects, such as a {@code HashMap}. The function sees every command committed before this call, as after
-     * {@link #awaitReadable}, and runs between two commands, so it never sees half of one. It must change nothing, and
-     * return nothing that a later command changes. Commands wait while it runs, heartbeats do not.
+     * Runs a function of the leader's state between two commands.
      *
-     * <pre>{@code node.look(() -> counts.get(name), Duration.ofSeconds(5))}</pre>
+     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
+     *             {@link #look(Supplier, Reading, Duration)} for the same behaviour, or call {@link #read}, which works
+     *             at any member.
+     */
+    @Deprecated
+    public <T extends @Nullable Object> LookOutcome<T> look(Supplier<? extends T> function, Duration timeout) {
+        return look(function, Reading.LEADER, timeout);
+    }
+
+    /**
+     * Runs a function of the state, once that is as new as {@code reading} says, and returns the outcome. The function
+     * runs between two commands, so it may read a state that no lock protects, such as a {@code HashMap}. It must
+     * change nothing, and return nothing that a later command changes. Commands wait while it runs, heartbeats do not.
      *
-     * <p>What the function throws is thrown here. Only the leader answers; a follower says who leads.
+     * <pre>{@code node.look(() -> counts.get(name), Reading.LEASE, Duration.ofSeconds(5))}</pre>
+     *
+     * <p>What the function throws is thrown here. A follower answers {@code LEADER} and {@code LEASE} with who leads.
      *
      * <p>Looks run in the order in which they become readable, and share the machine's time equally with commands while
      * both wait. A look is refused at once as {@link Outcome.Reason#OVERLOADED} if those before it, going by the latest
      * ones, would take more than half of {@code timeout}. After a timeout or an interrupt the function is not begun.
      */
-    public <T extends @Nullable Object> LookOutcome<T> look(Supplier<? extends T> function, Duration timeout) {
-        return look(function, Reading.LEADER, timeout);
-    }
-
-    /** As above, at any member and of a state as new as {@code reading} says. */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<? extends T> function, Reading reading,
                                                             Duration timeout) {
         runner.refuseToWaitForItself("look", "lookAsync");
@@ -387,22 +459,31 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * The same without waiting; completes on a pooled thread, exceptionally with what the function threw. Once the
-     * caller has cancelled this future or completed it, as by {@code orTimeout}, the function is not begun.
+     * Runs a function of the leader's state between two commands, without waiting.
+     *
+     * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
+     *             {@link #lookAsync(Supplier, Reading)} for the same behaviour.
      */
+    @Deprecated
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function) {
         return lookAsync(function, Reading.LEADER);
     }
 
-    /** As {@link #look(Supplier, Reading, Duration)}, without waiting. Cancelling drops a waiting function. */
+    /**
+     * Runs a function of the state, once that is as new as {@code reading} says, without waiting. The rules are those
+     * of {@link #look(Supplier, Reading, Duration)}. The future completes on a pooled thread, exceptionally with what
+     * the function threw. Once the caller has cancelled or completed it, as by {@code orTimeout}, the function is not
+     * begun.
+     */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function,
                                                                                     Reading reading) {
         return runner.cancellable(agent.look(function, reading));
     }
 
     /**
-     * Runs a function as {@link #look} does with {@link Reading#ANYWHERE}, waits for an election, and returns the
-     * function's result.
+     * Runs a function of the state at any member, linearizably, and returns its result. It waits for an election, and
+     * otherwise follows {@link #look(Supplier, Reading, Duration) look} with {@link Reading#ANYWHERE}: the function
+     * runs between two commands, must change nothing, and must return nothing that a later command changes.
      *
      * @throws RaftException when there is no answer within {@code timeout}, or the member is overloaded, removed or
      *                       stopped; it names the cause
@@ -426,6 +507,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Opens this member's newest snapshot, if it has one. Waits for the disk; the caller closes it.
      *
      * @throws RaftException when it cannot be read
+     * @hidden
      */
     public Optional<OpenSnapshot> openSnapshot() {
         return agent.openSnapshot();
@@ -444,7 +526,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return runner.await(agent.change(change), timeout, () -> new ChangeOutcome.Unknown(Waiter.whyUnanswered()));
     }
 
-    /** The same without waiting; completes as {@link #proposeAsync} does. */
+    /**
+     * Changes the members of the group without waiting. The rules are those of {@link #change}, and it completes as
+     * {@link #proposeAsync} does.
+     */
     public CompletableFuture<ChangeOutcome> changeAsync(Change change) {
         return runner.promise(agent.change(change));
     }
@@ -453,30 +538,44 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Changes the members for a remote sender, whose request may come late or twice. The change begins only at the
      * leader and while its fence holds; after that it ends as {@link ChangeFence#PASSED}. A repetition of a change that
      * is under way or done gets its outcome.
+     *
+     * @hidden
      */
     public CompletableFuture<ChangeOutcome> changeAsync(Change change, ChangeFence fence) {
         return runner.promise(agent.change(change, fence));
     }
 
-    /** As {@link #setLease}, for a remote sender; see {@link #changeAsync(Change, ChangeFence)}. */
+    /**
+     * Sets the read lease for a remote sender; see {@link #changeAsync(Change, ChangeFence)}.
+     *
+     * @hidden
+     */
     public CompletableFuture<ChangeOutcome> setLeaseAsync(Duration length, ChangeFence fence) {
         return runner.promise(agent.setLease(length, fence));
     }
 
-    /** As {@link #setPriorities}, for a remote sender; see {@link #changeAsync(Change, ChangeFence)}. */
+    /**
+     * Sets the priorities for a remote sender; see {@link #changeAsync(Change, ChangeFence)}.
+     *
+     * @hidden
+     */
     public CompletableFuture<ChangeOutcome> setPrioritiesAsync(Map<Integer, Integer> priorities, ChangeFence fence) {
         return runner.promise(agent.setPriorities(priorities, fence));
     }
 
-    /** Returns the fence for the next change, if this node leads. Waits for the loop as {@link #status} does. */
+    /**
+     * Returns the fence for the next change, if this node leads. Waits for the loop as {@link #status} does.
+     *
+     * @hidden
+     */
     public Optional<ChangeFence> changeFence() {
         return runner.parts().changes.fence(status());
     }
 
     /**
-     * Gives the group a lease, so that its leader answers {@link Reading#LEASE} without a round trip. The length is
-     * stored with the members; any member may be asked, as for {@link #change}. Other readings and commands never rely
-     * on it. It needs level 5.
+     * Gives the group a read lease, so that its leader answers {@link Reading#LEASE} without a round trip. The length
+     * is stored with the members; any member may be asked, as for {@link #change}. Other readings and commands never
+     * rely on it. It needs level 5.
      *
      * @param length whole milliseconds, up to the election timeout; zero ends the lease. Nine tenths of it should
      *               exceed a heartbeat interval and a round trip, or some reads take a round
@@ -488,9 +587,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Says which members should lead. A leader hands over to the voter of the highest priority above its own, once that
-     * one has been ready for ten election timeouts. Elections ignore priorities. They are stored with the members; any
-     * member may be asked, as for {@link #change}. They need level 5.
+     * Sets the priorities that say which members should lead. A leader hands over to the voter of the highest priority
+     * above its own, once that one has been ready for ten election timeouts. Elections ignore priorities. They are
+     * stored with the members; any member may be asked, as for {@link #change}. They need level 5.
      *
      * @param priorities 0 to 255, by member id; members that are left out, and those that join later, have 0
      * @throws IllegalArgumentException when an id or a priority is out of range
@@ -518,30 +617,33 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * those under way, hands leadership over if it leads, and then does as {@link #close}. Reads are answered until
      * then. When the time is over, the thread is interrupted or no other member can lead, it stops all the same.
      *
-     * @param patience how long the waiting and the hand-over may take together
+     * @param timeout how long the waiting and the hand-over may take together
      */
-    public void stop(Duration patience) {
-        runner.withdraw(patience);
+    public void stop(Duration timeout) {
+        runner.withdraw(timeout);
         close();
     }
 
     /**
      * Restarts the figures of {@link RaftStatus#stages}, within a heartbeat interval: they then describe the load that
      * begins now.
+     *
+     * @hidden
      */
     public void restartStages() {
         agent.restartStages();
     }
 
     /**
-     * Adds a listener. It first receives the newest events about role, leader, members and disk, so it learns the
-     * present state whenever it is added. {@link #close} gives the listeners a second for their last events.
+     * Adds a listener for this member's events. It first receives the newest events about role, leader, members and
+     * disk, so it learns the present state whenever it is added. {@link #close} gives the listeners a second for their
+     * last events.
      */
     public void addListener(RaftListener listener) {
         runner.listeners().add(listener);
     }
 
-    /** Removes a listener. It may still receive the one event that is being delivered. */
+    /** Removes a listener for events. It may still receive the one event that is being delivered. */
     public void removeListener(RaftListener listener) {
         runner.listeners().remove(listener);
     }
@@ -551,7 +653,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         runner.leaderListeners().add(listener);
     }
 
-    /** Removes such a listener. It may still receive the one call that is being made. */
+    /** Removes a listener for leadership. It may still receive the one call that is being made. */
     public void removeLeaderListener(LeaderListener listener) {
         runner.leaderListeners().remove(listener);
     }
@@ -576,7 +678,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * The node as it sees itself now, or as it last did if it has stopped or does not answer within a second. Under
+     * Returns the node's present status, or its last one if it has stopped or stays silent for a second. Under
      * durability in memory the call ends a pause between forces, so that the durable index soon catches up.
      */
     public RaftStatus status() {
@@ -586,6 +688,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Returns how long ago this member last led or heard its leader, without waiting for the loop. It exceeds a
      * heartbeat interval while a follower is cut off, and while the loop of any member stands still.
+     *
+     * @hidden
      */
     public Duration leaderSilence() {
         return Duration.ofNanos(runner.leaderSilenceNs());
@@ -597,9 +701,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Completes when the node has ended: with nothing after {@link #close}, with the reason after it stopped by itself.
-     * A service that cannot go on without its node ends here as well, so that its supervisor restarts it.
-     * Completes as {@link #proposeAsync} does.
+     * Returns a future that completes when the node has ended: empty after {@link #close}, with the reason after it
+     * stopped by itself. A service that cannot go on without its node ends here as well, so that its supervisor
+     * restarts it. Completes as {@link #proposeAsync} does.
      */
     public CompletableFuture<Optional<String>> ended() {
         return runner.ended();

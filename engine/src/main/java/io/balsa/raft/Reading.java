@@ -23,19 +23,20 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Reading {
-    /** Everything that was committed before the question; any other member than the leader says who leads. */
+    /** Shows all that was committed before the read, at the leader; any other member says who leads. */
     public static final Reading LEADER = new Reading(-1, "LEADER");
     /**
-     * As {@link #LEADER}, but without a round of heartbeats while the leader holds a {@linkplain RaftNode#setLease
-     * lease}. This reading relies on the members' monotonic clocks: their rates must agree within 10 %. After a virtual
-     * machine was suspended or migrated, it can miss commands for the rest of the lease.
+     * Shows all that was committed before the read, at the leader, and needs no round trip while that holds a
+     * {@linkplain RaftNode#setLease read lease}. This reading relies on the members' monotonic clocks: their rates must
+     * agree within 10 %. After a virtual machine was suspended or migrated, it can miss commands for the rest of the
+     * lease.
      */
     public static final Reading LEASE = new Reading(-2, "LEASE");
-    /** Everything that was committed before the question, at any member of the group, learners too. */
+    /** Shows all that was committed before the read, at any member of the group, learners too. */
     public static final Reading ANYWHERE = new Reading(0, "ANYWHERE");
     /**
-     * Whatever this member has applied, also where it is cut off from the others. After a start it waits for the state
-     * of the last clean stop, or of the newest snapshot if that is newer.
+     * Shows whatever this member has applied, also where it is cut off from the others. After a start it waits for the
+     * state of the last clean stop, or of the newest snapshot if that is newer.
      */
     public static final Reading STALE = new Reading(Long.MAX_VALUE, "STALE");
 
@@ -73,6 +74,8 @@ public final class Reading {
     /**
      * Returns the greatest age in nanoseconds, without allocation: negative for {@link #LEADER} and {@link #LEASE}, 0
      * for {@link #ANYWHERE}, {@link Long#MAX_VALUE} for {@link #STALE}.
+     *
+     * @hidden
      */
     public long maxAgeNs() {
         return maxAgeNs;

@@ -21,9 +21,13 @@ public record SessionLimits(int sessions, int replies, long replyBytes) {
     private static final long DEFAULT_REPLY_BYTES =
         Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4L << 20, 256L << 20);
 
-    /** 16,384 sessions, 262,144 replies, and for their bytes a sixteenth of the heap, within 4 to 256 MiB. */
+    /**
+     * The default limits: 16,384 sessions, 262,144 replies, and for their bytes a sixteenth of the heap, within 4 to
+     * 256 MiB.
+     */
     public static final SessionLimits DEFAULT = new SessionLimits(1 << 14, 1 << 18);
 
+    /** Checks each limit against its bounds. */
     public SessionLimits {
         if (!areInRange(sessions, replies)) {
             throw new IllegalArgumentException("session limits: 1 to 1048576 sessions and 1 to 16777216 replies, not "
@@ -44,7 +48,11 @@ public record SessionLimits(int sessions, int replies, long replyBytes) {
         return new SessionLimits(sessions, replies, bytes);
     }
 
-    /** Returns whether the constructor accepts these numbers. */
+    /**
+     * Returns whether the constructor accepts these numbers.
+     *
+     * @hidden
+     */
     public static boolean areInRange(int sessions, int replies) {
         return sessions >= 1 && sessions <= 1 << 20 && replies >= 1 && replies <= 1 << 24;
     }

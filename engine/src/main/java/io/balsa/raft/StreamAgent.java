@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * then lets one more be under way. A stream that is idle or has ended gives its session back.
  *
  * @param <R> the replies
+ * @hidden
  */
 @NullMarked
 public final class StreamAgent<R extends @Nullable Object> {

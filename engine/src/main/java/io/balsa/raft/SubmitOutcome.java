@@ -5,8 +5,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a command that was given to {@link RaftNode#submit}. One call applies it once at most, and so do all
- * calls with one {@link CommandId}. Repeating a command without an id after {@link Unknown} may apply it twice.
+ * Says what became of a command that was given to {@link RaftNode#submit(byte[], java.time.Duration) submit} or to a
+ * {@link CommandStream}. One call applies it once at most, and so do all calls with one {@link CommandId}. Repeating a
+ * command without an id after {@link Unknown} may apply it twice.
  *
  * @param <R> the state machine's result
  */
@@ -63,7 +64,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
             + " a session level 8: ask for Change.upgrade() or `member upgrade`"),
         /** Too many commands or bytes are under way at this member, or the wait for them would be too long. */
         OVERLOADED("too much is under way; try again later"),
-        /** Longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
+        /** The command is longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
         TOO_LARGE("it is longer than maxCommandBytes allows"),
         /** The time ran out while this member led with a full disk. */
         DISK_FULL("the leader's disk is full; free some space"),

@@ -1,18 +1,23 @@
 /**
  * Runs one member of a Raft group inside a service.
  *
- * <p>{@link io.balsa.raft.RaftNode} owns the threads and takes calls from all others. {@link io.balsa.raft.RaftAgent}
+ * <p>Begin at {@link io.balsa.raft.RaftNode}, with {@code submit}, {@code stream} and {@code read}. {@code look}
+ * chooses how new the state must be, and {@code offer} writes without allocation.
+ *
+ * <p>A {@code RaftNode} owns the threads and takes calls from all others. {@link io.balsa.raft.RaftAgent}
  * is the same member without threads or a clock. {@link io.balsa.raft.RaftConfig} configures both, and
  * {@link io.balsa.raft.ExactlyOnce} adds client sessions to a state machine. The other types here are what calls take
  * and return.
  *
- * <p>{@link io.balsa.raft.spi} has the ports: state machine, storage and transport. {@link io.balsa.raft.core} has the
- * rules of Raft. The runtime lies in {@code io.balsa.raft.internal} and below, and may change with any version.
+ * <p>{@link io.balsa.raft.spi} has the ports: state machine, storage and transport. The rules of Raft lie in
+ * {@code io.balsa.raft.core}, of which programs need only {@link io.balsa.raft.core.Role}. The runtime lies in
+ * {@code io.balsa.raft.internal} and below, and may change with any version.
  *
  * <h2>Sessions</h2>
  * Each member sends its {@code SessionLimits} when it opens a session, and the newest ones hold for the whole group. A
  * member whose own session expires opens another. With the default limits:
  * <table class="striped">
+ * <caption>Expiry of sessions</caption>
  * <tr><th>the group exceeds <th>the session that expires, at the same entry on all members
  * <tr><td>16,384 sessions <td>the least recently used one
  * <tr><td>262,144 stored replies <td>the one that holds the most replies
@@ -71,6 +76,7 @@
  * <p><b>A lease assumes that the members' monotonic clocks agree in rate within 10 %.</b> A time daemon changes that
  * rate while it slews, chrony by up to 8.3 % on each host, so limit it: {@code maxslewrate 1000}.
  * <table class="striped">
+ * <caption>Reads by lease under faults</caption>
  * <tr><th>event <th>reads by {@code LEASE}
  * <tr><td>a collector's pause, {@code SIGSTOP}, a partition, a restart, a wall clock that is set <td>linearizable
  * <tr><td>the leader's machine is suspended or migrated, and its monotonic clock stands still <td><b>can be stale</b>
@@ -98,6 +104,7 @@
  *
  * <p>The feed never skips. Where a member cannot go on from the position, it answers {@code Gone}:
  * <table class="striped">
+ * <caption>Causes of a gap in the feed</caption>
  * <tr><th>cause <th>prevention
  * <tr><td>its log begins later <td>raise {@code keepLogBytes} (64 MiB before the newest snapshot); another member may
  * reach further back
@@ -107,7 +114,7 @@
  * </table>
  *
  * <h2>Stopping and changing members</h2>
- * Commands that are still unanswered when the patience of {@code stop} is over end as {@code Unknown}, as when no
+ * Commands that are still unanswered when the timeout of {@code stop} is over end as {@code Unknown}, as when no
  * majority runs. {@code stop} treats changes of members likewise, but leaves a newcomer that still catches up to the
  * next leader. After a change is {@code Done}, a follower's own {@code status()} may show it a moment later.
  *

@@ -52,7 +52,8 @@ class RaftConfigTest {
     }
 
     @Test
-    void theShortFormsSetWhatTheBuilderSets() {
+    @SuppressWarnings("deprecation")
+    void theDeprecatedFormsSetWhatTheBuilderSets() {
         final RaftConfig built = RaftConfig.builder(0, MEMBERS)
             .electionTimeout(Duration.ofMillis(900)).heartbeatInterval(Duration.ofMillis(90))
             .preVote(false).checkQuorum(false).noOpPerTerm(false)

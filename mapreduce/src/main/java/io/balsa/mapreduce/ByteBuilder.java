@@ -7,15 +7,19 @@ public final class ByteBuilder {
     private byte[] array;
     private int length;
 
+    /** Makes an empty builder with room for this many bytes. */
     public ByteBuilder(int capacity) {
         array = new byte[capacity];
     }
 
-    /** The bytes so far are the first {@link #length} of this; another array after the next call that appends. */
+    /**
+     * Returns the array whose first {@link #length} bytes are the content; the next call that appends may replace it.
+     */
     public byte[] array() {
         return array;
     }
 
+    /** Returns the number of bytes so far. */
     public int length() {
         return length;
     }
@@ -25,6 +29,7 @@ public final class ByteBuilder {
         this.length = length;
     }
 
+    /** Appends the lowest byte of {@code value}. */
     public void append(int value) {
         if (length == array.length) {
             grow(1);
@@ -32,6 +37,7 @@ public final class ByteBuilder {
         array[length++] = (byte) value;
     }
 
+    /** Appends {@code count} bytes from {@code offset} on. */
     public void append(byte[] bytes, int offset, int count) {
         reserve(count);
         System.arraycopy(bytes, offset, array, length, count);

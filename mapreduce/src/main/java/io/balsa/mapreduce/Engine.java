@@ -8,6 +8,8 @@ import java.util.Optional;
  * Runs jobs on another system, with the same outputs byte for byte. Found by
  * {@link java.util.ServiceLoader}, so that nothing needs to know which there are; {@code mr run --engine} chooses one
  * by its name.
+ *
+ * @hidden
  */
 public interface Engine {
     /** What it is called on a command line. */

@@ -16,11 +16,16 @@ public final class InputRecord {
     private int offset;
     private int length;
 
+    /** Makes an empty record, for a test of a mapper to {@link #wrap} its input in. */
     public InputRecord() {
         this("");
     }
 
-    /** @param folder above all files of the job, if some of them have the same name; else empty */
+    /**
+     * Makes an empty record whose {@link #name} is relative to a folder.
+     *
+     * @param folder above all files of the job, if some of them have the same name; else empty
+     */
     public InputRecord(String folder) {
         this.folder = folder;
     }
@@ -37,7 +42,7 @@ public final class InputRecord {
         return this;
     }
 
-    /** The file's path as the job's split names it. */
+    /** Returns the file's path as the job's split names it. */
     public String file() {
         return file;
     }
@@ -56,20 +61,22 @@ public final class InputRecord {
         return name;
     }
 
-    /** Where in the file, unpacked if need be, the record begins. */
+    /** Returns where the record begins in the file, unpacked if need be. */
     public long position() {
         return position;
     }
 
-    /** The buffer; what is outside {@link #offset} and {@link #length} is not the record's. */
+    /** Returns the buffer, in which the record has {@link #length} bytes from {@link #offset} on. */
     public byte[] array() {
         return array;
     }
 
+    /** Returns where the record begins in {@link #array}. */
     public int offset() {
         return offset;
     }
 
+    /** Returns the record's length in bytes. */
     public int length() {
         return length;
     }

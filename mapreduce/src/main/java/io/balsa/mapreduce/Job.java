@@ -18,8 +18,9 @@ import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.raft.spi.Causes;
 
 /**
- * Describes a job, step by step; {@link #spec()} the last step. Classes are named and not passed as
- * objects since they run in other processes: public, with a public constructor without parameters.
+ * Describes a job step by step, for {@link MapReduce#run(Job)} or a {@link JobDefinition}. Classes are named and not
+ * passed as objects since they run in other processes: public, with a public constructor without parameters.
+ *
  * <pre>{@code
  * MapReduce.run(Job.named("count").mapper(Words.class).combiner(LongSum.class).reducer(SumReducer.class)
  *     .values(LongCodec.class).input("books/*.txt").reduces(10).output(Path.of("out")));
@@ -60,25 +61,26 @@ public final class Job {
         this.name = name;
     }
 
+    /** Begins to describe a job of this name. */
     public static Job named(String name) {
         return new Job(name);
     }
 
-    /** A {@link Mapper} or {@link ByteMapper}. */
+    /** Sets the class that maps: a {@link Mapper} or {@link ByteMapper}. */
     public Job mapper(Class<?> mapper) {
         this.mapper = mapper.getName();
         options.remove(JobSpec.MAPPER);
         return this;
     }
 
-    /** A {@link Reducer} or {@link ByteReducer}. */
+    /** Sets the class that reduces: a {@link Reducer} or {@link ByteReducer}. */
     public Job reducer(Class<?> reducer) {
         this.reducer = reducer.getName();
         options.remove(JobSpec.REDUCER);
         return this;
     }
 
-    /** A {@link Combiner} or {@link LongCombiner}; none if this is not called. */
+    /** Sets the class that combines: a {@link Combiner} or {@link LongCombiner}; none by default. */
     public Job combiner(Class<?> combiner) {
         this.combiner = Optional.of(combiner.getName());
         options.remove(JobSpec.COMBINER);
@@ -112,19 +114,22 @@ public final class Job {
         return option(JobSpec.COMBINER, command);
     }
 
-    /** By default {@link HashPartitioner}, or Hadoop's hash if both mapper and reducer are commands. */
+    /**
+     * Sets the class that assigns keys to reduces; by default {@link HashPartitioner}, or Hadoop's hash if both mapper
+     * and reducer are commands.
+     */
     public Job partitioner(Class<? extends Partitioner> partitioner) {
         this.partitioner = Optional.of(partitioner.getName());
         return this;
     }
 
-    /** How keys become bytes; text by default. */
+    /** Sets how keys become bytes; as text by default. */
     public Job keys(Class<? extends Codec<?>> codec) {
         keyCodec = codec.getName();
         return this;
     }
 
-    /** How values become bytes; text by default. */
+    /** Sets how values become bytes; as text by default. */
     public Job values(Class<? extends Codec<?>> codec) {
         valueCodec = codec.getName();
         return this;
@@ -135,15 +140,15 @@ public final class Job {
         return jar(Locations.of(jar));
     }
 
-    /** Adds a jar by its path or {@linkplain Locations URI}. */
+    /** Adds a jar by its path or URI. */
     public Job jar(String pathOrUri) {
         jars.add(Locations.of(pathOrUri));
         return this;
     }
 
     /**
-     * Adds a side file, or a folder of them, by its path or {@linkplain Locations URI}. The job's commands find it in
-     * their working folder under its own name, or under {@code NAME} if the text ends with {@code #NAME}.
+     * Adds a side file, or a folder of them, by its path or URI. The job's commands find it in their working folder
+     * under its own name, or under {@code NAME} if the text ends with {@code #NAME}.
      *
      * @throws InvalidJobException if another side file has that name
      */
@@ -160,6 +165,7 @@ public final class Job {
         return this;
     }
 
+    /** Sets what one record of the input is; a line by default. */
     public Job format(InputFormat format) {
         this.format = format;
         return this;
@@ -201,46 +207,54 @@ public final class Job {
         return this;
     }
 
-    /** The directory for the outputs; made if need be. */
+    /** Sets the directory for the outputs, which is made if need be. */
     public Job output(Path directory) {
         return output(Locations.of(directory));
     }
 
-    /** Sets the directory for the outputs by its path or {@linkplain Locations URI}. */
+    /** Sets the directory for the outputs by its path or URI. */
     public Job output(String pathOrUri) {
         this.output = Locations.of(pathOrUri);
         return this;
     }
 
-    /** The directory for intermediate files; by default {@code .mr} in the output directory. */
+    /** Sets the directory for intermediate files; by default {@code .mr} in the output directory. */
     public Job work(Path directory) {
         return work(Locations.of(directory));
     }
 
-    /** Sets the directory for intermediate files by its path or {@linkplain Locations URI}. */
+    /** Sets the directory for intermediate files by its path or URI. */
     public Job work(String pathOrUri) {
         this.work = Optional.of(Locations.of(pathOrUri));
         return this;
     }
 
-    /** Bytes that the buffers of one running task may hold. */
+    /** Sets how many bytes the buffers of one running task may hold. */
     public Job taskMemory(long bytes) {
         this.taskMemory = OptionalLong.of(bytes);
         return this;
     }
 
-    /** Returns whether {@link #taskMemory} has been set. */
+    /**
+     * Returns whether {@link #taskMemory} has been set.
+     *
+     * @hidden
+     */
     public boolean hasTaskMemory() {
         return taskMemory.isPresent();
     }
 
-    /** Sets {@link #reduces} and {@link #taskMemory}, each only if it has not been set. */
+    /**
+     * Sets {@link #reduces} and {@link #taskMemory}, each only if it has not been set.
+     *
+     * @hidden
+     */
     public Job defaults(int defaultReduces, long defaultTaskMemory) {
         this.defaultReduces = OptionalInt.of(this.defaultReduces.orElse(defaultReduces));
         return taskMemory(taskMemory.orElse(defaultTaskMemory));
     }
 
-    /** The length of a map task's part of a large file, and the most that it takes of small files. */
+    /** Sets the length of a map task's part of a large file, and the most that it takes of small files. */
     public Job splitBytes(long bytes) {
         this.splitBytes = Optional.of(bytes);
         return this;
@@ -268,14 +282,15 @@ public final class Job {
         return this;
     }
 
-    /** How often a task is tried before the job fails. */
+    /** Sets how often a task is tried before the job fails. */
     public Job maxAttempts(int attempts) {
         this.maxAttempts = Optional.of((long) attempts);
         return this;
     }
 
     /**
-     * After how long without a record consumed or emitted, or {@link TaskContext#progress}, a task is tried elsewhere.
+     * Sets after how long without a record consumed or emitted, or {@link TaskContext#progress}, a task is tried
+     * elsewhere.
      */
     public Job taskTimeout(long amount, TimeUnit unit) {
         this.taskTimeoutMs = Optional.of(unit.toMillis(amount));
@@ -288,7 +303,7 @@ public final class Job {
         return this;
     }
 
-    /** A setting of the job's own classes, see {@link TaskContext#option}. */
+    /** Adds a setting for the job's own classes, which {@link TaskContext#option} returns. */
     public Job option(String option, String value) {
         options.put(option, value);
         return this;
@@ -308,6 +323,7 @@ public final class Job {
         return this;
     }
 
+    /** Adds several settings for the job's own classes, which {@link TaskContext#option} returns. */
     public Job options(Map<String, String> settings) {
         options.putAll(settings);
         return this;
@@ -318,6 +334,7 @@ public final class Job {
      * it checks the classes.
      *
      * @throws InvalidJobException one line, if a number is out of bounds, or a class is missing or does not fit
+     * @hidden
      */
     public JobSpec spec() {
         return spec(jars);

@@ -16,6 +16,7 @@ import io.balsa.raft.spi.Causes;
  * The classes of a job, found and looked over; makes an object of each for every task that needs one.
  *
  * @see Job#spec() which finds out at submission what is wrong with them
+ * @hidden
  */
 public final class JobCode implements AutoCloseable {
     private final JobSpec spec;

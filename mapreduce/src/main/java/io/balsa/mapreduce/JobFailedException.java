@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class JobFailedException extends Exception {
     private static final long serialVersionUID = 1;
 
+    /** Takes the reason in one line, and the cause if there is one. */
     public JobFailedException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -18,19 +18,20 @@ import io.balsa.mapreduce.task.SkippedRecord;
  */
 public record JobResult(List<Path> outputs, Counters counters, long recordsIn, long recordsOut,
                         List<SkippedRecord> skipped, List<String> warnings, int inputFiles, long inputBytes) {
+    /** Copies the lists. */
     public JobResult {
         outputs = List.copyOf(outputs);
         skipped = List.copyOf(skipped);
         warnings = List.copyOf(warnings);
     }
 
-    /** Without the size of the input. */
+    /** Makes a result without the size of the input. */
     public JobResult(List<Path> outputs, Counters counters, long recordsIn, long recordsOut,
                      List<SkippedRecord> skipped, List<String> warnings) {
         this(outputs, counters, recordsIn, recordsOut, skipped, warnings, 0, 0);
     }
 
-    /** Without warnings. */
+    /** Makes a result without warnings and the size of the input. */
     public JobResult(List<Path> outputs, Counters counters, long recordsIn, long recordsOut,
                      List<SkippedRecord> skipped) {
         this(outputs, counters, recordsIn, recordsOut, skipped, List.of());

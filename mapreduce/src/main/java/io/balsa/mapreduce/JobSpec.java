@@ -35,6 +35,7 @@ import io.balsa.raft.spi.Levels;
  * @param backups      whether the last running tasks of a phase are tried a second time elsewhere (section 3.6 of the
  * paper)
  * @param options      the job's own settings, see {@link TaskContext#option}
+ * @hidden
  */
 public record JobSpec(String name, JobClasses classes, List<String> jars, InputFormat format, List<String> inputs,
                       int reduces, String outDir, String workDir, long taskMemory, long splitBytes, boolean lab,

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
 /**
  * Tells local paths from URIs. A location in a {@link JobSpec} is either an absolute local path, or a URI such as
  * {@code hdfs://host/dir} as the user wrote it. A {@code file:} URI becomes a local path.
+ *
+ * @hidden
  */
 public final class Locations {
     /** A scheme needs a slash after it, so {@code 12:00.log} and {@code a:b} remain names of files. */

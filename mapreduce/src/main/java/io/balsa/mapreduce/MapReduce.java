@@ -31,7 +31,7 @@ public final class MapReduce {
     }
 
     /**
-     * Runs a job as {@link #run(Job)} does and tells how it is.
+     * Runs a job on one platform thread for each processor, and reports its progress.
      *
      * @param watch told several times a second, on a thread of its own, and at last how the job ended
      * @throws InvalidJobException  if the job cannot run as it is described
@@ -42,12 +42,12 @@ public final class MapReduce {
         return run(job, TaskThreads.platform(Runtime.getRuntime().availableProcessors()), watch);
     }
 
-    /** Runs a job as {@link #run(Job)} does, on the given threads. */
+    /** Runs a job on the given threads, and publishes its outputs. */
     public static JobResult run(Job job, TaskThreads threads) throws JobFailedException, InterruptedException {
         return run(job, threads, status -> {});
     }
 
-    /** Runs a job as {@link #run(Job, Consumer)} does, on the given threads. */
+    /** Runs a job on the given threads, and reports its progress. */
     public static JobResult run(Job job, TaskThreads threads, Consumer<JobStatus> watch)
         throws JobFailedException, InterruptedException {
         try (HeldJars jars = job.holdJars()) {

@@ -8,7 +8,7 @@ package io.balsa.mapreduce;
  * @param <V> see {@link Job#values}
  */
 public interface Mapper<K, V> {
-    /** Called once, before the first record. */
+    /** Prepares a task; called once, before its first record. */
     default void open(TaskContext context) throws Exception {
     }
 
@@ -20,7 +20,7 @@ public interface Mapper<K, V> {
      */
     void map(InputRecord record, MapOutput<K, V> output) throws Exception;
 
-    /** Called once, after the last record; may emit. */
+    /** Ends a task, and may emit; called once, after its last record. */
     default void close(MapOutput<K, V> output) throws Exception {
     }
 }

@@ -8,7 +8,11 @@ package io.balsa.mapreduce;
  * @param isVirtual whether their threads are virtual
  */
 public record TaskThreads(int count, boolean isVirtual) {
-    /** @throws IllegalArgumentException if {@code count} is less than one */
+    /**
+     * Checks the count.
+     *
+     * @throws IllegalArgumentException if {@code count} is less than one
+     */
     public TaskThreads {
         if (count < 1) {
             throw new IllegalArgumentException("at least one task must run at a time, not " + count);

@@ -9,6 +9,7 @@
  * {@code ByteMapper} and {@code ByteReducer} avoid objects. {@code MapReduce.runInMemory} needs no intermediate files,
  * for jobs that combine numbers and whose keys fit in memory.
  * <table class="striped">
+ * <caption>Settings of a job</caption>
  * <tr><th>setting of {@code Job} <th>meaning
  * <tr><td>{@code combiner} <td>merges values within a map task, any number of times; the result must be the same
  * without it
@@ -32,6 +33,7 @@
  * <h2>Jars</h2>
  * A job's jars follow these rules:
  * <table class="striped">
+ * <caption>Rules for a job's jars</caption>
  * <tr><th>subject <th>rule
  * <tr><td>class loader <td>A job has one in each process, so static state lasts across its tasks and must be safe for
  * threads. It is the context loader of the tasks and of threads that they start, so {@code ServiceLoader} works

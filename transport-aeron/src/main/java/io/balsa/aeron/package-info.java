@@ -79,6 +79,7 @@
  * {@link io.balsa.aeron.LibraryVersions} admits one minor release, since Balsa builds on parts of
  * {@code io.aeron.driver} that change between them:
  * <table class="striped">
+ * <caption>Parts of Aeron's driver that Balsa builds on</caption>
  * <tr><th>class <th>builds on <th>assumes
  * <tr><td>{@code SendingSocket}, {@code ListeningSocket} <td>{@code SendChannelEndpoint},
  * {@code ReceiveChannelEndpoint} <td>every datagram passes the overridden methods; <b>any other way bypasses the

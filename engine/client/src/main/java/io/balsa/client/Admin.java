@@ -69,12 +69,15 @@ public final class Admin {
         return calls.change(new WantedChange.OfMembers(Objects.requireNonNull(change, "change")), timeout);
     }
 
-    /** As {@link RaftNode#setLease}; it ends as {@link #change} does. */
+    /** Gives the group a read lease. See {@link RaftNode#setLease}; it ends as {@link #change} does. */
     public ChangeOutcome setLease(Duration length, Duration timeout) {
         return calls.change(new WantedChange.OfLease(length), timeout);
     }
 
-    /** As {@link RaftNode#setPriorities}; it ends as {@link #change} does. */
+    /**
+     * Sets the priorities that say which members should lead. See {@link RaftNode#setPriorities}; it ends as
+     * {@link #change} does.
+     */
     public ChangeOutcome setPriorities(Map<Integer, Integer> priorities, Duration timeout) {
         return calls.change(new WantedChange.OfPriorities(priorities), timeout);
     }
@@ -112,7 +115,10 @@ public final class Admin {
         return calls.backup(Optional.empty(), timeout);
     }
 
-    /** As {@link #backup(Duration)}, at this member: a follower spares the leader the work. */
+    /**
+     * Opens a snapshot at this member that holds all that the group acknowledged before this call. A follower spares
+     * the leader the work.
+     */
     public OpenSnapshot backup(String address, Duration timeout) {
         return calls.backup(Optional.of(Endpoint.parse(address)), timeout);
     }

@@ -148,12 +148,15 @@ public final class BalsaClient implements AutoCloseable {
         return look(query, question, reading, timeout).value();
     }
 
-    /** As {@link #query}, with the index of the state: the {@link #feed} goes on from there. */
+    /** Returns the answer to a query with the index of the state, from which the {@link #feed} goes on. */
     public <Q, A> LookOutcome.Seen<@Nullable A> look(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
         return decode(query, ClientRunner.await(ask(query, question, reading, timeout)));
     }
 
-    /** As {@link #query}, without waiting; completes on a pooled thread, exceptionally where that throws. */
+    /**
+     * Returns a future of the answer to a query. It completes on a pooled thread, exceptionally where {@link #query}
+     * throws.
+     */
     public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
                                                             Duration timeout) {
         final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen = ask(query, question, reading, timeout);

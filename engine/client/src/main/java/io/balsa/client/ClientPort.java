@@ -132,7 +132,7 @@ public final class ClientPort implements AutoCloseable {
 
         /**
          * Serves a node's group, and answers a query there. The function runs between two commands, as in
-         * {@link RaftNode#look}, and must change nothing. What it throws reaches the client as one line.
+         * {@link RaftNode#read}, and must change nothing. What it throws reaches the client as one line.
          */
         public <Q, A> Builder answer(RaftNode<?> node, Query<Q, A> query,
                                      Function<? super Q, ? extends @Nullable A> function) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Query<Q, A>(String name, Codec<Q> questions, Codec<A> answers) {
+    /** Checks the length of the name, and that both codecs are given. */
     public Query {
         Objects.requireNonNull(questions, "questions");
         Objects.requireNonNull(answers, "answers");

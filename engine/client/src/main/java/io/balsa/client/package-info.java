@@ -70,6 +70,7 @@
  * <h2>Bounds on what is under way</h2>
  * Ports and clients bound their work:
  * <table class="striped">
+ * <caption>Bounds of ports and clients</caption>
  * <tr><th>what <th>limit <th>beyond it
  * <tr><td>a batch of the feed <td>1 MiB of log, or one longer command; less while more than four consumers wait <td>the
  * next batch has the rest

@@ -17,12 +17,13 @@ public interface Access {
 
     /** Names the answers to a request. */
     enum Verdict {
+        /** The client may see the data. */
         ALLOWED,
-        /** Status 401. */
+        /** The client must log in, and gets status 401. */
         NEEDS_LOGIN,
-        /** Status 403. */
+        /** The client must show a certificate, and gets status 403. */
         NEEDS_CERTIFICATE,
-        /** Status 503: the node cannot tell now. */
+        /** The node cannot tell now, and the client gets status 503. */
         UNKNOWN
     }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
 public record HttpSettings(String bind, int port, Set<String> hosts, Map<Integer, String> peers) {
     private static final Pattern NAME = Pattern.compile("[\\w.-]+");
 
+    /** Checks the port, and copies the hosts in lower case. */
     public HttpSettings {
         hosts = hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
         peers = Map.copyOf(peers);

@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * @param state   {@code running}, {@code done}, {@code failed} or {@code cancelled}
  * @param message why it failed; else empty
  * @param etaMs   the estimated time left; negative if unknown
+ * @hidden
  */
 @NullMarked
 public record JobProgress(String id, String name, String state, String message, long ageMs, long etaMs,

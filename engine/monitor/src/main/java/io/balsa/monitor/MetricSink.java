@@ -9,14 +9,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface MetricSink {
+    /** Takes a value that may rise and fall. */
     void gauge(String name, String help, double value, String... labels);
 
+    /** Takes a whole number that may rise and fall. */
     default void gauge(String name, String help, long value, String... labels) {
         gauge(name, help, (double) value, labels);
     }
 
+    /** Takes a total that only rises. */
     void counter(String name, String help, double value, String... labels);
 
+    /** Takes a count that only rises. */
     default void counter(String name, String help, long value, String... labels) {
         counter(name, help, (double) value, labels);
     }

@@ -85,13 +85,21 @@ public final class Monitor implements AutoCloseable {
             return this;
         }
 
-        /** Adds the service's jobs to the page, oldest first. The source is called by any thread. */
+        /**
+         * Adds the service's jobs to the page, oldest first. The source is called by any thread.
+         *
+         * @hidden
+         */
         public Builder jobs(Supplier<List<JobProgress>> source) {
             jobs = Optional.of(source);
             return this;
         }
 
-        /** Adds a store's keys, fill and clients to the page. The source is called by any thread. */
+        /**
+         * Adds a store's keys, fill and clients to the page. The source is called by any thread.
+         *
+         * @hidden
+         */
         public Builder store(Supplier<StoreUsage> source) {
             store = Optional.of(source);
             return this;

@@ -89,13 +89,18 @@ public final class MonitorServer implements AutoCloseable {
      * host: the other members answer only pages from there.
      *
      * @param raftAddress where its peers find this member
+     * @hidden
      */
     public String url(int nodeId, String raftAddress) {
         return server.address().getAddress().isAnyLocalAddress() ? addresses.pageOf(nodeId, raftAddress).orElse(url)
             : url;
     }
 
-    /** Tells whether other hosts can reach the port. */
+    /**
+     * Tells whether other hosts can reach the port.
+     *
+     * @hidden
+     */
     public boolean isExposed() {
         return !addresses.onLoopback();
     }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * @param limit   what the state may take
  * @param full    whether writes that add data are refused
  * @param clients connections that are open at this node
+ * @hidden
  */
 @NullMarked
 public record StoreUsage(long keys, long bytes, long limit, boolean full, int clients) {

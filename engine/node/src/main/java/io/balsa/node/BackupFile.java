@@ -40,7 +40,11 @@ import io.balsa.raft.spi.StateMachine;
  * @param term      that entry's term
  */
 public record BackupFile(Path file, long bytes, long clusterId, long index, long term) {
-    /** Writes a backup under a name of its own; see {@link #create}. */
+    /**
+     * Writes a backup under a name of its own; see {@link #create}.
+     *
+     * @hidden
+     */
     @FunctionalInterface
     public interface Source<T> {
         /** Writes the file with {@link SnapshotCopy#write}, verifies it, and returns what the caller wants to know. */
@@ -155,6 +159,7 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
      *
      * @return what the source returned
      * @throws RaftException when the file exists or cannot be written; before the source is called, if that shows
+     * @hidden
      */
     public static <T> T create(Path file, Source<T> source) {
         final String exists = file + " exists; choose another name, or remove it";

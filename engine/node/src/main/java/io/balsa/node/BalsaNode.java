@@ -134,7 +134,7 @@ public final class BalsaNode {
     }
 
     /**
-     * Gives the cluster id as a restore prints it, in hexadecimal; otherwise as {@link #clusterId(long)}.
+     * Gives the cluster id as a restore prints it, in hexadecimal. The rules are those of {@link #clusterId(long)}.
      *
      * @throws IllegalArgumentException when it is no such number
      */
@@ -305,14 +305,17 @@ public final class BalsaNode {
      *
      * @throws IllegalArgumentException when the description cannot work: nothing was changed
      * @throws RaftException            when a part cannot be opened: one line that says what to do
+     * @hidden
      */
     public OpenNode open() {
         return open(Optional.empty());
     }
 
     /**
-     * As {@link #open()}, for a member whose state is on disk: its mark names the members and stands for the front of
-     * the log.
+     * Opens the directory and the ports of a member whose state is on disk: its mark names the members and stands for
+     * the front of the log.
+     *
+     * @hidden
      */
     public OpenNode open(OnDisk state) {
         return open(Optional.of(state));

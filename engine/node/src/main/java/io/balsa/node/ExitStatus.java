@@ -1,6 +1,10 @@
 package io.balsa.node;
 
-/** The exit statuses of Balsa's command lines, for scripts. */
+/**
+ * The exit statuses of Balsa's command lines, for scripts.
+ *
+ * @hidden
+ */
 public final class ExitStatus {
     /** The command did what it was asked to do. */
     public static final int OK = 0;

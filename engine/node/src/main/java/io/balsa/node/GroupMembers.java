@@ -22,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record GroupMembers(int leader, long term, String clusterId, Durability durability, int level,
                            long membersIndex, boolean changing, List<Member> members, boolean uncommitted) {
+    /** Copies the list of members. */
     public GroupMembers {
         members = List.copyOf(members);
     }
@@ -34,9 +35,16 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
 
     /** Says whether a member votes, before and after a change under way. */
     public enum Role {
-        VOTER, LEAVING, JOINING, LEARNER;
+        /** The member votes, before and after any change under way. */
+        VOTER,
+        /** The member votes until the change under way is complete. */
+        LEAVING,
+        /** The member votes once the change under way is complete. */
+        JOINING,
+        /** The member holds the log without a vote. */
+        LEARNER;
 
-        /** Whether the group's majority depends on such a member. */
+        /** Returns whether the group's majority depends on such a member. */
         public boolean votes() {
             return this == VOTER || this == LEAVING;
         }

@@ -21,6 +21,8 @@ import io.balsa.raft.spi.Threads;
 /**
  * Holds the open directory and ports of a member that does not take part yet. {@link #start} hands them to the member;
  * {@link #close} closes them otherwise, so that one {@code try} statement around both is enough. For one thread.
+ *
+ * @hidden
  */
 public final class OpenNode implements AutoCloseable {
     /** What was done to the directory before it was opened. */

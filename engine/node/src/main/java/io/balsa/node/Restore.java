@@ -95,7 +95,11 @@ public final class Restore {
         return this;
     }
 
-    /** Derives the new cluster id from this number instead of the members, for a program that names groups itself. */
+    /**
+     * Derives the new cluster id from this number instead of the members, for a program that names groups itself.
+     *
+     * @hidden
+     */
     public Restore derivedFrom(long clusterId) {
         namedId = clusterId;
         return this;

@@ -4,7 +4,11 @@ import java.util.logging.LogManager;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Keeps the log open after SIGTERM, while a node hands over and closes. Public because the JDK creates it. */
+/**
+ * Keeps the log open after SIGTERM, while a node hands over and closes. Public because the JDK creates it.
+ *
+ * @hidden
+ */
 @NullMarked
 public final class ShutdownLogging extends LogManager {
     @Override

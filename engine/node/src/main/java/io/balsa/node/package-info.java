@@ -51,6 +51,7 @@
  * <h2>Starts with a state on disk</h2>
  * A start compares the mark of an {@code OnDisk} machine with the member's directory:
  * <table class="striped">
+ * <caption>What a start does with the mark</caption>
  * <tr><th>the node finds <th>it does <th>with {@code rebuild(true)}
  * <tr><td>a mark that reaches its log <td>checks hash, time and date, forces the mark, and applies from the next entry
  * <td>the same

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the memory for a buffer that starts small and grows under load. It allocates on a thread of its own, since the
  * JDK sleeps for half a second before it refuses direct memory. After a refusal it rests, since each one also costs a
  * garbage collection. Any thread.
+ *
+ * @hidden
  */
 @NullMarked
 public final class BufferGrowth {

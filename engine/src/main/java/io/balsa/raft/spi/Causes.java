@@ -20,7 +20,11 @@ import java.util.concurrent.TimeoutException;
 
 import org.jspecify.annotations.Nullable;
 
-/** Puts the cause of a failure into words for an operator, who knows files and sockets but no Java classes. */
+/**
+ * Puts the cause of a failure into words for an operator, who knows files and sockets but no Java classes.
+ *
+ * @hidden
+ */
 public final class Causes {
     /** Causes may form a ring. */
     private static final int DEEPEST = 16;

@@ -14,6 +14,7 @@ public final class Durations {
 
     /** The number of buckets. The last one has no upper bound. */
     public static final int BUCKETS = BOUNDS_NS.length + 1;
+    /** The reading without any duration. */
     public static final Durations NONE = new Durations(new long[BUCKETS], new long[BUCKETS]);
 
     private final long[] counts;
@@ -34,6 +35,7 @@ public final class Durations {
         return bucket < BOUNDS_NS.length ? BOUNDS_NS[bucket] : Long.MAX_VALUE;
     }
 
+    /** Returns the number of all durations. */
     public long count() {
         return Arrays.stream(counts).sum();
     }
@@ -43,10 +45,12 @@ public final class Durations {
         return counts[bucket];
     }
 
+    /** Returns the sum of all durations, in nanoseconds. */
     public long sumNs() {
         return Arrays.stream(sumsNs).sum();
     }
 
+    /** Returns the sum of the durations in one bucket, in nanoseconds. */
     public long sumNs(int bucket) {
         return sumsNs[bucket];
     }

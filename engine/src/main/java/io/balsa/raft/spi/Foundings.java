@@ -3,6 +3,8 @@ package io.balsa.raft.spi;
 /**
  * Computes the numbers that tell one founding of a group from another. They are stored, so the rules must stay as they
  * are.
+ *
+ * @hidden
  */
 public final class Foundings {
     /** These bits of an id follow from the cluster id, and the other 48 are random. */

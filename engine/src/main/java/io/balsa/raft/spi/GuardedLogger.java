@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Logs for threads that must go on whatever the program's log handlers do. All these loggers share one queue, whose
  * thread calls the handlers. Behind a handler that blocks, 1,000 lines wait; further ones are dropped and counted. What
  * a handler throws goes to standard error, with the message, and an interrupt mark that it leaves is cleared.
+ *
+ * @hidden
  */
 public final class GuardedLogger implements System.Logger {
     private static final LogQueue QUEUE = new LogQueue(GuardedLogger::writeGap);

@@ -66,6 +66,7 @@ public final class Levels {
      *
      * @param known the highest level that the node's program and storage know
      * @throws RaftException when the group's level is higher
+     * @hidden
      */
     public static void requireKnown(int level, int known) {
         if (level > known) {

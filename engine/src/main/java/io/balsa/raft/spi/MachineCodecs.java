@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record MachineCodecs<C, R extends @Nullable Object>(Codec<C> commands, Codec<R> replies) {
+    /** Checks that both codecs are given. */
     public MachineCodecs {
         Objects.requireNonNull(commands, "commands");
         Objects.requireNonNull(replies, "replies");

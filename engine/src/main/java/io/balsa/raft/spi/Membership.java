@@ -45,7 +45,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     public static final int NEWEST_LEVEL = 2;
     /** The largest group, learners included. */
     public static final int MOST_MEMBERS = 63;
-    /** Matches any store, for a member whose store is still unknown. */
+    /** Matches any storage id, for a member whose own is still unknown. */
     public static final long ANY_STORE = 0;
     /** Stands for the id of the founding while the group has none. */
     public static final long NO_FOUNDING = 0;
@@ -62,6 +62,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     private static final int LONGEST_ADDRESS = 255;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
+    /** Sorts the members by id, and checks each value against its bounds. */
     public Membership {
         members = members.stream().sorted(Comparator.comparingInt(Member::id)).toList();
         require(level >= 1 && level <= 0xFF, "level: 1 to 255, not " + level);
@@ -91,7 +92,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     }
 
     /**
-     * One server.
+     * Describes one member: its id, storage id, address, roles and priority.
      *
      * @param id       0 to 65535
      * @param votes    whether it is a voter
@@ -104,6 +105,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
      */
     public record Member(int id, boolean votes, boolean voted, boolean willVote, long store, String address,
                          int priority) {
+        /** Checks each value against its bounds. */
         public Member {
             require(id >= 0 && id <= 0xFFFF, "member ids are 0 to 65535, not " + id);
             require(holdsAddress(address),
@@ -149,7 +151,11 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     public record Entry(long index, Membership membership) {
     }
 
-    /** Returns whether this address is short enough for a member: 255 bytes of UTF-8. */
+    /**
+     * Returns whether this address is short enough for a member: 255 bytes of UTF-8.
+     *
+     * @hidden
+     */
     public static boolean holdsAddress(String address) {
         return address.getBytes(StandardCharsets.UTF_8).length <= LONGEST_ADDRESS;
     }
@@ -192,6 +198,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return !lease.isZero() || members.stream().anyMatch(member -> member.priority > 0);
     }
 
+    /** Returns the bytes that a log entry or a snapshot header stores. */
     public byte[] encode() {
         final int version =
             hasPolicy(members, lease) ? VERSION : level <= LAST_LEVEL_OF_FIRST_VERSION ? FIRST_VERSION : PLAIN_VERSION;

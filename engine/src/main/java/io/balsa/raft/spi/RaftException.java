@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 public class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** Takes one line that says what failed, and what to do. */
     public RaftException(String message) {
         super(message);
     }
 
+    /** Takes the cause, and one line that says what failed and what to do. */
     public RaftException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

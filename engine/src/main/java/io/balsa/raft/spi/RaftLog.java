@@ -30,7 +30,7 @@ public interface RaftLog extends AutoCloseable {
 
     /** Whether the log can take more now. */
     enum Room {
-        /** Yes. */
+        /** The log has room. */
         YES,
         /** The disk is behind: the memory for unwritten entries is used up. This is temporary. */
         BUSY,
@@ -38,13 +38,16 @@ public interface RaftLog extends AutoCloseable {
         DISK_FULL
     }
 
-    /** The first index still held: 1 until the log is compacted. It moves some time after {@link #compact}. */
+    /** Returns the first index still held: 1 until the log is compacted. It moves some time after {@link #compact}. */
     long firstIndex();
 
-    /** The term of the entry {@code firstIndex() - 1}, which was the last to go; 0 while {@code firstIndex()} is 1. */
+    /**
+     * Returns the term of the entry before {@link #firstIndex()}, which was the last to go; 0 while the first index is
+     * 1.
+     */
     long baseTerm();
 
-    /** The last index, durable or not; {@code firstIndex() - 1} when empty. */
+    /** Returns the last index, durable or not; {@code firstIndex() - 1} when the log is empty. */
     long lastIndex();
 
     /** Reports the terms of the entries as they were recovered when opened, in index order, as runs of equal terms. */
@@ -61,21 +64,21 @@ public interface RaftLog extends AutoCloseable {
         }
     }
 
-    /** The largest command in bytes that {@link #append} takes. */
+    /** Returns the length in bytes of the longest command that {@link #append} takes. */
     int maxCommandLength();
 
     /**
-     * Whether entries with {@code bytes} of commands in all can be appended now. The log keeps a reserve, so that a
-     * no-op and a truncation always fit: a leader's no-op is appended without asking. After {@link Room#DISK_FULL}
-     * for any length, the log refuses all lengths until there is space: the node asks for 0 bytes to learn whether its
-     * disk is full.
+     * Returns whether entries with {@code bytes} of commands in all can be appended now. The log keeps a reserve, so
+     * that a no-op and a truncation always fit: a leader's no-op is appended without asking. After
+     * {@link Room#DISK_FULL} for any length, the log refuses all lengths until there is space: the node asks for 0
+     * bytes to learn whether its disk is full.
      *
      * @throws OutOfMemoryError when memory for so many bytes was refused; the log is unchanged
      */
     Room roomFor(int bytes);
 
     /**
-     * Appends after {@link #lastIndex()}. The bytes are copied before the call returns. Readable at once.
+     * Appends one entry after {@link #lastIndex()}. The bytes are copied before the call returns. Readable at once.
      *
      * @param term at least the term of the last entry
      * @param kind {@link #NO_OP}, {@link #COMMAND}, {@link #CONFIGURATION}, {@link #TIME} or {@link #SESSION}
@@ -93,8 +96,8 @@ public interface RaftLog extends AutoCloseable {
     void truncateFrom(long index);
 
     /**
-     * Entries up to {@code index} are no longer needed: a durable snapshot covers them. They are deleted later, oldest
-     * first, once the record of the compaction is durable.
+     * Lets the log drop the entries up to {@code index}, which a durable snapshot covers. They are deleted later,
+     * oldest first, once the record of the compaction is durable.
      *
      * @param index     at most the last durable one
      * @param keepBytes of the newest of these entries, as many as fit here are kept for peers that lag behind
@@ -217,19 +220,21 @@ public interface RaftLog extends AutoCloseable {
     /** A run of equal terms: {@code firstIndex..lastIndex} all have {@code term}. */
     @FunctionalInterface
     interface TermRunConsumer {
+        /** Takes one run: the entries from {@code firstIndex} to {@code lastIndex} all have {@code term}. */
         void onRun(long term, long firstIndex, long lastIndex);
     }
 
     /** Takes one entry; the buffer is valid during the call only. */
     @FunctionalInterface
     interface EntryConsumer {
-        /** Returns false to refuse this entry and end the read. */
+        /** Takes one entry. Returns false to refuse this entry and end the read. */
         boolean onEntry(long index, long term, byte kind, DirectBuffer buffer, int offset, int length);
     }
 
     /** Learns that the entry {@code (index, term)} and all before it may be acknowledged. */
     @FunctionalInterface
     interface PersistedConsumer {
+        /** Hears that this entry and all before it may be acknowledged. */
         void onPersisted(long index, long term);
     }
 }

@@ -30,7 +30,7 @@ public interface SnapshotStore {
     record Snapshot(long index, long term, long stateHash, long contentHash, long length) {
     }
 
-    /** The newest snapshot, empty when there is none. Any thread; does not wait. */
+    /** Returns the newest snapshot, if there is one. Any thread; does not wait. */
     Optional<Snapshot> newest();
 
     /** Returns whether the newest snapshot was removed from outside, so that the node saves another. Does not wait. */
@@ -62,8 +62,7 @@ public interface SnapshotStore {
     }
 
     /**
-     * Returns the members that a snapshot was saved with by the second {@code save}, here or elsewhere; empty for one
-     * of the first.
+     * Returns the members that a snapshot was saved with, here or elsewhere; empty if it was saved without them.
      *
      * @throws StorageException when the snapshot is gone, or cannot be read
      */
@@ -72,8 +71,8 @@ public interface SnapshotStore {
     }
 
     /**
-     * What {@link StateMachine.View#writeTo} wrote. Reading it throws {@link LogCorruptException} where a checksum
-     * fails.
+     * Opens the bytes that {@link StateMachine.View#writeTo} wrote for a snapshot. Reading it throws
+     * {@link LogCorruptException} where a checksum fails.
      *
      * @return for one thread; it stays readable to its end when the snapshot is gone from here
      * @throws StorageException when the snapshot is gone, or cannot be read
@@ -104,15 +103,15 @@ public interface SnapshotStore {
 
     /** A snapshot on its way in. It belongs to the thread that receives. */
     interface Receiving {
-        /** How many bytes are there; the next ones are to be written here. */
+        /** Returns how many bytes have arrived, which is where the next ones go. */
         long position();
 
         /** Takes the bytes that follow. */
         void write(DirectBuffer source, int offset, int length);
 
         /**
-         * To be called once all bytes are there. Verifies them and makes them durable; when this returns true the
-         * snapshot is the newest, unless a newer one is there already.
+         * Completes the snapshot, once all its bytes have arrived. Verifies them and makes them durable; when this
+         * returns true the snapshot is the newest, unless a newer one is there already.
          *
          * @return false when they are not the snapshot that was announced: they are discarded
          * @throws StorageException when the disk failed or has no room, or they are of a version that cannot be read

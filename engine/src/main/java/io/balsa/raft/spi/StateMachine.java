@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface StateMachine<R extends @Nullable Object> {
-    /** {@link #stateHash()} of a machine that has none. */
+    /** The {@link #stateHash()} of a machine that has none. */
     long NO_HASH = 0;
 
     /**
@@ -43,11 +43,11 @@ public interface StateMachine<R extends @Nullable Object> {
     R apply(long index, long term, DirectBuffer command, int offset, int length);
 
     /**
-     * A digest of the whole state: equal for equal states, in every process and on every machine, and different, as
-     * far as 64 bits go, for different ones. The members compare theirs now and then, at the same index, and one that
-     * differs from a majority stops, which exposes nondeterminism. Asked
-     * between two commands, as if it were one of them; it must be cheap, so keep it up to date with the state.
-     * {@link StateHash} computes such digests.
+     * Returns a digest of the whole state: equal for equal states, in every process and on every machine, and
+     * different, as far as 64 bits go, for different ones. The members compare theirs now and then, at the same index,
+     * and one that differs from a majority stops, which exposes nondeterminism. Asked between two commands, as if it
+     * were one of them; it must be cheap, so keep it up to date with the state. {@link StateHash} computes such
+     * digests.
      *
      * @return the digest, or {@link #NO_HASH}: then the states are not compared
      */
@@ -124,8 +124,8 @@ public interface StateMachine<R extends @Nullable Object> {
     @FunctionalInterface
     interface View {
         /**
-         * Writes all of it, the same bytes on every member. Called at most once, on a thread that is not the one that
-         * applies.
+         * Writes the whole state, in the same bytes on every member. Called at most once, on a thread that is not the
+         * one that applies.
          *
          * @param out buffers what it is given; slow on purpose, so that the disk is left to the log
          */

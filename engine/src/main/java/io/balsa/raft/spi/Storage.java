@@ -10,26 +10,26 @@ public interface Storage extends AutoCloseable {
 
     /** Says which of its server's votes and acknowledged entries a directory still holds. */
     enum Standing {
-        /** All of them: its server votes, and what it holds counts. */
+        /** The directory holds all its votes and entries: its server votes, and what it holds counts. */
         VOTER,
         /**
-         * Unknown: the directory was formatted without a bootstrap, and a server with this id may have voted before.
-         * Its server follows, neither votes nor counts, and stays so.
+         * The directory was formatted without a bootstrap, and a server with this id may have voted before. Its server
+         * follows, neither votes nor counts, and stays so.
          */
         FOLLOWER,
         /**
-         * Term and vote, but not all entries that were acknowledged: it is being rebuilt from the peers, or its server
-         * ended without a clean stop under {@link Durability#MEMORY_QUORUM}. Its server neither votes nor counts until
-         * it holds all that a majority without it has confirmed.
+         * The directory holds term and vote, but may lack acknowledged entries: it is being rebuilt from the peers, or
+         * its server ended without a clean stop under {@link Durability#MEMORY_QUORUM}. Its server neither votes nor
+         * counts until it holds all that a majority without it has confirmed.
          */
         REBUILDING,
         /**
-         * Nothing, and being rebuilt: as {@link #REBUILDING}, and it votes again only above the terms of all other
-         * members, each of which must have answered: some vote of its own is forgotten.
+         * The directory is being rebuilt and has forgotten a vote. The rules of {@link #REBUILDING} hold, and it votes
+         * again only above the terms of all other members, each of which must have answered.
          */
         VOTE_LOST,
         /**
-         * None yet: the directory was formatted for a server that joins a running group. It votes once the group
+         * The directory is new, and was formatted for a member that joins a running group. It votes once the group
          * names this directory as a voter's.
          */
         JOINING
@@ -51,7 +51,7 @@ public interface Storage extends AutoCloseable {
         }
 
         /**
-         * As above.
+         * Creates the identity of a founder or a follower, with {@link Durability#FORCED}.
          *
          * @param voter whether the whole group is being founded; else {@link Standing#FOLLOWER}
          */
@@ -59,14 +59,17 @@ public interface Storage extends AutoCloseable {
             this(clusterId, nodeId, storeId, voter ? Standing.VOTER : Standing.FOLLOWER);
         }
 
+        /** Returns this identity with another standing. */
         public Identity with(Standing other) {
             return new Identity(clusterId, nodeId, storeId, other, durability);
         }
 
+        /** Returns this identity with another durability. */
         public Identity with(Durability other) {
             return new Identity(clusterId, nodeId, storeId, standing, other);
         }
 
+        /** Returns whether the standing is {@link Standing#VOTER}. */
         public boolean voter() {
             return standing == Standing.VOTER;
         }
@@ -76,6 +79,7 @@ public interface Storage extends AutoCloseable {
     record Committed(long index, long term) {
     }
 
+    /** Returns whose directory this is. */
     Identity identity();
 
     /** Returns the name with which the member's threads and log lines begin, before its id. It is not stored. */
@@ -89,10 +93,13 @@ public interface Storage extends AutoCloseable {
      */
     long boot();
 
+    /** Returns the durable term and vote. */
     VoteStore votes();
 
+    /** Returns the log. */
     RaftLog log();
 
+    /** Returns the snapshots. */
     SnapshotStore snapshots();
 
     /**

@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 public final class StorageException extends RaftException {
     private static final long serialVersionUID = 1L;
 
+    /** Takes one line that says what failed, and what to do. */
     public StorageException(String message) {
         super(message);
     }
 
+    /** Takes the cause, and one line that says what failed and what to do. */
     public StorageException(String message, @Nullable Throwable cause) {
         super(lacksDescriptors(cause) ? withAdviceOnDescriptors(message) : message, cause);
     }

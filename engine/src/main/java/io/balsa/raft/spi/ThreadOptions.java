@@ -67,7 +67,11 @@ public final class ThreadOptions {
         return new ThreadOptions(factory, Objects.requireNonNull(strategies, "strategies"));
     }
 
-    /** Returns the factory, if the program has named one. */
+    /**
+     * Returns the factory, if the program has named one.
+     *
+     * @hidden
+     */
     public Optional<ThreadFactory> factory() {
         return Optional.ofNullable(factory);
     }
@@ -77,6 +81,7 @@ public final class ThreadOptions {
      * {@link RaftException} that names the thread.
      *
      * @throws RaftException when the supplier fails or returns null
+     * @hidden
      */
     public Optional<IdleStrategy> newIdleStrategy(String threadName) {
         return Optional.ofNullable(strategies).map(supplier -> GuardedIdleStrategy.of(supplier, threadName));

@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
-/** Starts and awaits the threads that the engine and its adapters own. */
+/**
+ * Starts and awaits the threads that the engine and its adapters own.
+ *
+ * @hidden
+ */
 public final class Threads {
     private static final long START_NS = Duration.ofSeconds(10).toNanos();
 

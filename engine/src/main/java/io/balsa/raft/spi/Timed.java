@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Timed {
-    /** {@link #wakeAt}: no timer runs. */
+    /** The result of {@link #wakeAt} while no timer runs. */
     long NEVER = Long.MAX_VALUE;
 
     /**
@@ -33,19 +33,26 @@ public interface Timed {
      */
     void onTime(long index, long millis);
 
-    /** The time that was told last. It belongs to the state, and to what a snapshot keeps of it; 0 before the first. */
+    /**
+     * Returns the time that the machine was told last. It belongs to the state, and to what a snapshot keeps of it; 0
+     * before the first.
+     */
     long now();
 
-    /** When the machine wants to be told the time at the latest; asked after each call that may have changed it. */
+    /**
+     * Returns when the machine wants to be told the time at the latest; the node asks after each call that may have
+     * changed it.
+     */
     default long wakeAt() {
         return NEVER;
     }
 
     /**
-     * Whether the time is to follow the leader's monotonic clock while a timer runs, from {@link Levels#MONOTONIC_TIME}
-     * on. A timer at {@code now() + n} then fires no sooner than n ms after its command was proposed, within a
-     * millisecond and the drift of that clock, whatever the wall clocks show. Restarts and elections delay it, and the
-     * time then stays behind the date: for deadlines of the calendar, keep the {@link #date}.
+     * Returns whether the time is to follow the leader's monotonic clock while a timer runs, from
+     * {@link Levels#MONOTONIC_TIME} on. A timer at {@code now() + n} then fires no sooner than n ms after its command
+     * was proposed, within a millisecond and the drift of that clock, whatever the wall clocks show. Restarts and
+     * elections delay it, and the time then stays behind the date: for deadlines of the calendar, keep the
+     * {@link #date}.
      *
      * <p>The time leaps forward to the date only while no timer runs. So {@link #wakeAt} must name every lease, and
      * must follow from the state alone, at all members, before the first of them returns true here.
@@ -68,8 +75,8 @@ public interface Timed {
     }
 
     /**
-     * The date that was told last, or {@link #now} before the first. A machine that overrides {@link #onDate} keeps it
-     * in its state, and asks for a date {@code d} by waking at {@code now() + d - date()}.
+     * Returns the date that the machine was told last, or {@link #now} before the first. A machine that overrides
+     * {@link #onDate} keeps it in its state, and asks for a date {@code d} by waking at {@code now() + d - date()}.
      */
     default long date() {
         return now();
@@ -85,7 +92,9 @@ public interface Timed {
         // Most machines grant no leases.
     }
 
-    /** What this member's own clock shows, in milliseconds since 1970. Called on the node's loop at any time. */
+    /**
+     * Returns what this member's own clock shows, in milliseconds since 1970. Called on the node's loop at any time.
+     */
     default long ownClock() {
         return System.currentTimeMillis();
     }

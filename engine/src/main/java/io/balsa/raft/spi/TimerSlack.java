@@ -7,6 +7,8 @@ import java.nio.file.Path;
 /**
  * How late Linux may wake a thread from a short park: 50 us unless asked otherwise, which would be most of a commit.
  * For the threads of the engine and of its adapters that a commit waits for. Best effort; elsewhere it does nothing.
+ *
+ * @hidden
  */
 public final class TimerSlack {
     private TimerSlack() {

@@ -12,23 +12,29 @@ import org.agrona.DirectBuffer;
  * <p>All methods belong to the loop thread. None blocks.
  */
 public interface Transport extends AutoCloseable {
-    /** Small and urgent frames: votes, heartbeats, acknowledgements. */
+    /** The stream of small and urgent frames: votes, heartbeats, acknowledgements. */
     int CONTROL = 0;
-    /** Log entries. Bulk here never delays {@link #CONTROL}. */
+    /** The stream of log entries. Bulk here never delays {@link #CONTROL}. */
     int APPEND = 1;
-    /** Snapshots, on a way of their own: bulk that may take minutes and delays neither of the others. */
+    /** The stream of snapshots, which may take minutes and delay neither of the others. */
     int SNAPSHOT = 2;
     /** How many streams there are. */
     int STREAMS = 3;
 
-    /** {@link #offer}: the frame will be sent. It can still be lost, around a peer's stop or restart for a second. */
+    /**
+     * Says that {@link #offer} took the frame, and will send it. It can still be lost, around a peer's stop or restart
+     * for a second.
+     */
     int ACCEPTED = 1;
-    /** {@link #offer}: the peer takes less than we offer; nothing was sent, try in a later cycle. */
+    /** Says that {@link #offer} sent nothing since the peer is behind; try again in a later cycle. */
     int BACK_PRESSURED = -1;
-    /** {@link #offer}: the peer is not connected; nothing was sent. */
+    /** Says that {@link #offer} sent nothing since the peer is not connected. */
     int NOT_CONNECTED = -2;
 
-    /** The largest frame in bytes that {@link #offer} takes on this stream: constant, and at least 4 KiB. */
+    /**
+     * Returns the length in bytes of the longest frame that {@link #offer} takes on this stream: constant, and at least
+     * 4 KiB.
+     */
     int maxFrameLength(int stream);
 
     /**
@@ -110,7 +116,10 @@ public interface Transport extends AutoCloseable {
         return false;
     }
 
-    /** Whether frames may be offered to this member. A node asks at its start, to refuse members that do not fit. */
+    /**
+     * Returns whether frames may be offered to this member. A node asks at its start, to refuse members that do not
+     * fit.
+     */
     default boolean hasPeer(int member) {
         return true;
     }
@@ -146,6 +155,7 @@ public interface Transport extends AutoCloseable {
     /** Receives one frame; the buffer is valid during the call only. */
     @FunctionalInterface
     interface FrameHandler {
+        /** Takes one frame from a peer. */
         void onFrame(DirectBuffer buffer, int offset, int length);
     }
 }

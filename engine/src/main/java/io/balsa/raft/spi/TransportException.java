@@ -6,10 +6,12 @@ import org.jspecify.annotations.Nullable;
 public final class TransportException extends RaftException {
     private static final long serialVersionUID = 1L;
 
+    /** Takes one line that says what failed, and what to do. */
     public TransportException(String message) {
         super(message);
     }
 
+    /** Takes the cause, and one line that says what failed and what to do. */
     public TransportException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -24,6 +24,8 @@ import java.util.Objects;
  * Deletes folders with all that is in them, and follows no symbolic link. Each entry is named relative to its open
  * folder, so a link that replaces a folder meanwhile is not followed either. Where the JDK cannot do that, as on macOS,
  * each entry is checked just before it is opened.
+ *
+ * @hidden
  */
 public final class Trees {
     /** Each level takes stack and descriptors. */

@@ -8,14 +8,13 @@
  * but after a slow call of the state machine another takes over and sees all earlier writes. Adapters must therefore
  * ignore the identity of the calling thread.
  *
- * <p>Five classes here are tools for both sides of a port. {@link io.balsa.raft.spi.TimerSlack} and
- * {@link io.balsa.raft.spi.Threads} are for code that runs threads of its own, {@link io.balsa.raft.spi.StateHash} is
- * for state machines, {@link io.balsa.raft.spi.Trees} deletes folders, and {@link io.balsa.raft.spi.Causes} words the
- * cause of a failure.
+ * <p>{@link io.balsa.raft.spi.StateHash} computes digests for state machines, and
+ * {@link io.balsa.raft.spi.DurationRecorder} times the forces of a log.
  *
  * <h2>State on disk</h2>
  * The node calls an {@code OnDisk} machine as follows:
  * <table class="striped">
+ * <caption>Calls of a machine on disk</caption>
  * <tr><th>method <th>does <th>called
  * <tr><td>{@code open} <td>drops the open transaction, loads the committed state and returns its mark <td>before a
  * node's first command, perhaps several times
@@ -45,6 +44,7 @@
  * pause that doubles, up to 64 times the write's duration, and the member that needs it cannot catch up meanwhile. A
  * start reads the newest file once, if there is one. Snapshot files last as follows:
  * <table class="striped">
+ * <caption>Lifetime of snapshot files</caption>
  * <tr><th>written for <th>deleted
  * <tr><td>a member that answers and needs entries that are gone <td>on both sides, once a forced mark covers it and no
  * transfer uses it

@@ -40,12 +40,18 @@ public interface TypedMachine<C, R, S> {
     /** Replaces the whole state by that of a snapshot. */
     void restore(S state);
 
-    /** As {@link StateMachine#stateHash()}. */
+    /**
+     * Returns a digest of the state, by which the members detect one that diverges. See
+     * {@link StateMachine#stateHash()}.
+     */
     default long stateHash() {
         return StateMachine.NO_HASH;
     }
 
-    /** As {@link StateMachine#stateHashVersion()}: raise it whenever the hash of a state changes. */
+    /**
+     * Returns the version of {@link #stateHash()}; raise it whenever the hash of a state changes. See
+     * {@link StateMachine#stateHashVersion()}.
+     */
     default int stateHashVersion() {
         return 0;
     }

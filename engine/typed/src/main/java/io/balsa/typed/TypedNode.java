@@ -25,14 +25,16 @@ import io.balsa.raft.spi.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member that runs a {@link TypedMachine}. Every member takes commands, has each applied exactly once, and reads
- * linearizably. Any thread may call it.
+ * Runs one member with a {@link TypedMachine}. At any member, {@link #submit(Object, Duration) submit} applies a
+ * command exactly once, {@link #stream stream} applies many in order, and {@link #read read} reads linearizably.
+ * {@link #look look} reads by lease or from an older state, and {@link #raft raft} has the status, the listeners and
+ * the members. Any thread may call it.
  *
  * @param <C> the commands
  * @param <R> the replies
  */
 public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final BalsaNode member;
     /** Takes only the bytes that this class has just encoded. */
@@ -52,7 +54,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * Starts the member, as {@link BalsaNode#start} does.
+     * Starts a member that runs this machine. See {@link BalsaNode#start}.
      *
      * @throws IllegalArgumentException when a type of the machine cannot be stored; nothing was opened
      */
@@ -60,14 +62,17 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return start(member, machine, SessionLimits.DEFAULT);
     }
 
-    /** As above, with other limits for the sessions. */
+    /** Starts a member that runs this machine, with these limits for its sessions. */
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, true);
         return new TypedNode<>(member, member.start(ExactlyOnce.of(encoded, encoded.replies(), limits)), encoded);
     }
 
-    /** As {@link Rescue#saveTo}, with a new machine of the kind that the members ran. */
+    /**
+     * Makes a backup from a survivor's directory, with a new machine of the kind that the members ran. See
+     * {@link Rescue#saveTo}.
+     */
     public static <C, R, S> BackupFile rescue(Rescue rescue, Path file, TypedMachine<C, R, S> machine) {
         // A group without a majority cannot be upgraded, so its state gets whichever form keeps it.
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, false);
@@ -80,7 +85,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * As {@link RaftNode#submit(byte[], Duration)}.
+     * Applies a command exactly once, from any member, and waits for its outcome. See
+     * {@link RaftNode#submit(byte[], Duration)}.
      *
      * @throws IllegalArgumentException that names the component which would not come back equal; nothing was sent
      */
@@ -88,57 +94,74 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return commands.submit(null, command, timeout);
     }
 
-    /** As {@link RaftNode#submit(CommandId, byte[], Duration)}. */
+    /**
+     * Applies a command exactly once, even if the caller repeats it under its id at this or another member. See
+     * {@link RaftNode#submit(CommandId, byte[], Duration)}.
+     */
     public SubmitOutcome<R> submit(CommandId id, C command, Duration timeout) {
         return commands.submit(Objects.requireNonNull(id, "id"), command, timeout);
     }
 
     /**
-     * As {@link RaftNode#submitAsync(byte[], Duration)}. A command that cannot be stored throws as in {@code submit};
-     * one that needs an upgrade of the group fails the future with that exception.
+     * Applies a command exactly once, from any member, without waiting. See
+     * {@link RaftNode#submitAsync(byte[], Duration)}. A command that cannot be stored throws as in {@code submit}; one
+     * that needs an upgrade of the group fails the future with that exception.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
         return commands.submitAsync(null, command, timeout);
     }
 
-    /** As {@link RaftNode#submitAsync(CommandId, byte[], Duration)}. */
+    /**
+     * Applies a command exactly once under the caller's id, without waiting. See
+     * {@link RaftNode#submitAsync(CommandId, byte[], Duration)}.
+     */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, C command, Duration timeout) {
         return commands.submitAsync(Objects.requireNonNull(id, "id"), command, timeout);
     }
 
-    /** As {@link RaftNode#stream()}. A command that cannot be stored throws as in {@code submit}, and is left out. */
+    /**
+     * Opens a stream whose commands are applied in the order of the calls, each once. See {@link RaftNode#stream()}. A
+     * command that cannot be stored throws as in {@code submit}, and is left out.
+     */
     public CommandStream<C, R> stream() {
         return commands.stream();
     }
 
-    /** As {@link RaftNode#enableFeed}. */
+    /** Makes the group record what its feed needs; one call lasts for its life. See {@link RaftNode#enableFeed}. */
     public SubmitOutcome<Long> enableFeed(Duration timeout) {
         return node.enableFeed(timeout);
     }
 
-    /** As {@link RaftNode#feed}, after {@link #enableFeed}. The calling thread decodes the commands. */
+    /**
+     * Returns what this member has applied after a position, once {@link #enableFeed} was called. See
+     * {@link RaftNode#feed}. The calling thread decodes the commands.
+     */
     public Feed<C> feed(Feed.Position position, int maxBytes, Duration timeout) {
         return node.feed(position, maxBytes, timeout).map(commandCodec::decode);
     }
 
-    /** As {@link RaftNode#feedAsync}. The thread that completes the future decodes the commands. */
+    /**
+     * Returns a future of what this member has applied after a position. See {@link RaftNode#feedAsync}. The thread
+     * that completes the future decodes the commands.
+     */
     public CompletableFuture<Feed<C>> feedAsync(Feed.Position position, int maxBytes, Duration timeout) {
         return node.feedAsync(position, maxBytes, timeout).thenApply(feed -> feed.map(commandCodec::decode));
     }
 
-    /** As {@link RaftNode#openSession}. */
+    /** Opens a session, in which a caller numbers the commands that it may repeat. See {@link RaftNode#openSession}. */
     public SubmitOutcome<Long> openSession(Duration timeout) {
         return node.openSession(timeout);
     }
 
-    /** As {@link RaftNode#closeSession}. */
+    /** Closes a session and frees its replies. See {@link RaftNode#closeSession}. */
     public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
         return node.closeSession(session, timeout);
     }
 
     /**
-     * Runs the function and returns its result. It runs between two commands, after all that were committed before
-     * this call. It must change nothing, and return nothing that a later command changes. An election is waited for.
+     * Runs a function of the state at any member, linearizably, and returns its result. It runs between two commands,
+     * after all that were committed before this call. It must change nothing, and return nothing that a later command
+     * changes. An election is waited for.
      *
      * @throws RaftException as {@link RaftNode#read} does
      */
@@ -146,12 +169,19 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return node.read(function, timeout);
     }
 
-    /** As {@link RaftNode#look(Supplier, Reading, Duration)}, for a read by lease or of a bounded age. */
+    /**
+     * Runs a function of the state, once that is as new as {@code reading} says, and returns the outcome. See
+     * {@link RaftNode#look(Supplier, Reading, Duration)}.
+     */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<T> function, Reading reading, Duration timeout) {
         return node.look(function, reading, timeout);
     }
 
-    /** As {@link BackupFile#save}; {@link io.balsa.node.Restore} founds a new group from the file. */
+    /**
+     * Saves the group's whole state to a file, while the member serves. See
+     * {@link BackupFile#save(RaftNode, BalsaNode, Path, Duration)}; {@link io.balsa.node.Restore} founds a new group
+     * from the file.
+     */
     public BackupFile backup(Path file, Duration timeout) {
         return BackupFile.save(node, member, file, timeout);
     }
@@ -171,14 +201,20 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return replies;
     }
 
-    /** As {@link RaftNode#stop}: commands under way get their outcomes, and another member leads. */
-    public void stop(Duration patience) {
-        node.stop(patience);
+    /**
+     * Stops the member once the commands under way have their outcomes and another member leads. See
+     * {@link RaftNode#stop}.
+     */
+    public void stop(Duration timeout) {
+        node.stop(timeout);
     }
 
-    /** As {@link #stop}, with a patience of five seconds. {@code raft().close()} stops without waiting. */
+    /**
+     * Stops the member gracefully, and gives {@link #stop} five seconds for that. {@code raft().close()} stops without
+     * waiting.
+     */
     @Override
     public void close() {
-        stop(CLOSE_PATIENCE);
+        stop(CLOSE_TIMEOUT);
     }
 }

@@ -54,6 +54,7 @@
  * <h2>A large state</h2>
  * Persistent collections let {@code snapshot()} return the state without a copy.
  * <table class="striped">
+ * <caption>Persistent collections</caption>
  * <tr><th>declare <th>in place of <th>stored as
  * <tr><td>{@code TreePMap} or {@code PSortedMap} <td>{@code Map}, {@code TreeMap} <td>a map, in the natural order of
  * its keys
@@ -77,6 +78,7 @@
  * Writing refuses a null key, a sorted component with a comparator, and a value that its constructor changes at each
  * call. The message names the component:
  * <table class="striped">
+ * <caption>Values that are refused</caption>
  * <tr><th>in <th>what happens
  * <tr><td>a command <td>{@code submit} throws {@code IllegalArgumentException}, and sends nothing
  * <tr><td>a reply <td>the caller gets it; the member warns once, and a repetition ends as {@code REPLY_GONE}

@@ -7,5 +7,6 @@ package io.balsa.mapreduce.task;
  * @param bytes their lengths at submission, as they are stored
  */
 public record InputSize(int files, long bytes) {
+    /** The size that an older coordinator reports. */
     public static final InputSize UNKNOWN = new InputSize(0, 0);
 }

@@ -6,7 +6,7 @@ import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.task.InputSize;
 
 /**
- * How a job is, as its coordinator sees it.
+ * Describes a job's progress, as its coordinator sees it.
  *
  * @param name    as its specification says
  * @param message why it failed, or why it waits although workers are idle, one line; else empty
@@ -22,7 +22,7 @@ import io.balsa.mapreduce.task.InputSize;
 public record JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
                         int workers, long ageMs, long etaMs, List<String> skipped, Counters counters,
                         List<String> warnings, String trace, InputSize input) {
-    /** Without the size of the input. */
+    /** Makes a status without the size of the input. */
     public JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
                      int workers, long ageMs, long etaMs, List<String> skipped, Counters counters,
                      List<String> warnings, String trace) {
@@ -30,32 +30,44 @@ public record JobStatus(long job, String name, Ended ended, String message, Phas
             InputSize.UNKNOWN);
     }
 
-    /** Without warnings and a trace. */
+    /** Makes a status without warnings, a trace and the size of the input. */
     public JobStatus(long job, String name, Ended ended, String message, Phase map, Phase reduce, int losses,
                      int workers, long ageMs, long etaMs, List<String> skipped, Counters counters) {
         this(job, name, ended, message, map, reduce, losses, workers, ageMs, etaMs, skipped, counters, List.of(), "");
     }
 
-    /** Returns this with what a failed task reported: its first line is the message, the others are the trace. */
+    /**
+     * Returns this with what a failed task reported: its first line is the message, the others are the trace.
+     *
+     * @hidden
+     */
     public JobStatus withReport(String report) {
         final int end = report.indexOf('\n');
         return new JobStatus(job, name, ended, end < 0 ? report : report.substring(0, end), map, reduce, losses,
             workers, ageMs, etaMs, skipped, counters, warnings, end < 0 ? "" : report.substring(end + 1), input);
     }
 
-    /** Returns this as a job that has failed, with the report that {@link #withReport} takes. */
+    /**
+     * Returns this as a job that has failed, with the report that {@link #withReport} takes.
+     *
+     * @hidden
+     */
     public JobStatus failed(String report) {
         return new JobStatus(job, name, Ended.FAILED, message, map, reduce, losses, workers, ageMs, etaMs, skipped,
             counters, warnings, trace, input).withReport(report);
     }
 
-    /** Returns what {@link #withReport} was given. */
+    /**
+     * Returns what {@link #withReport} was given.
+     *
+     * @hidden
+     */
     public String report() {
         return trace.isEmpty() ? message : message + "\n" + trace;
     }
 
     /**
-     * One half of a job.
+     * Describes the map or the reduce phase of a job.
      *
      * @param attempts    how many were handed out
      * @param failures    how many of those ended with an error
@@ -65,12 +77,13 @@ public record JobStatus(long job, String name, Ended ended, String message, Phas
      */
     public record Phase(int tasks, int done, int running, int attempts, int failures, long bytes, long recordsIn,
                         long recordsOut, long skipped, int slowestTask, long slowestMs) {
+        /** Returns whether all tasks of this phase are done. */
         public boolean isDone() {
             return done == tasks;
         }
     }
 
-    /** Whether all tasks are done and the outputs are being given their names. */
+    /** Returns whether all tasks are done and the outputs are being given their names. */
     public boolean isPublishing() {
         return ended == Ended.RUNNING && map.isDone() && reduce.isDone();
     }
