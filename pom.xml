@@ -71,8 +71,8 @@
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. -->
     <errorprone>${errorprone.plugin} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</errorprone>
-    <!-- checks that ask for another taste than this code has -->
-    <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF</errorprone.taste>
+    <!-- checks that ask for another taste than this code has; InvalidBlockTag refuses @hidden on a type -->
+    <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InvalidBlockTag:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF</errorprone.taste>
     <errorprone.options/>
     <!-- what would make files, names, messages or protocols depend on where a program runs -->
     <errorprone.places>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.places>
@@ -106,6 +106,8 @@
     <scenarios.rewrite/>
     <!-- Where the check of public signatures looks; a module that keeps internals in subpackages names the others. -->
     <signatures.packages>-Package io.balsa</signatures.packages>
+    <!-- What the Javadoc shows: a module's top package, unless the module names more. -->
+    <javadoc.sources>io/balsa/*/*.java</javadoc.sources>
     <!-- a test is named in one module and built with those it needs: -pl kv -am -Dtest=SessionsTest; see named-tests.bsh -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -486,13 +488,15 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.12.0</version>
         <configuration>
-          <skip>${attachments.skip}</skip>
-          <doclint>none</doclint>
+          <skip>${javadoc.skip}</skip>
+          <!-- "missing" would ask for @param and @return where the first sentence says it all -->
+          <doclint>all,-missing</doclint>
+          <failOnWarnings>true</failOnWarnings>
           <quiet>true</quiet>
           <use>false</use>
           <legacyMode>true</legacyMode>
           <detectOfflineLinks>false</detectOfflineLinks>
-          <excludePackageNames>*.wire:*.spark:*.internal:*.internal.*:*.shared:io.balsa.kv.server.*</excludePackageNames>
+          <sourceFileIncludes>${javadoc.sources}</sourceFileIncludes>
           <additionalOptions>${javadoc.fonts}</additionalOptions>
           <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
         </configuration>
@@ -606,7 +610,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway, and the style of committed sources too: -Plint test-compile -->
+      <!-- Error Prone and NullAway, and the style of committed sources too: -Plint test-compile; verify adds doclint -->
       <id>lint</id>
       <properties>
         <lint>true</lint>

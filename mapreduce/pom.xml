@@ -29,6 +29,8 @@
     <!-- parts of the names of the rows to run, see io.balsa.mapreduce.bench.SpeedBenchmark -->
     <bench.args/>
     <bench.bytes>200000000</bench.bytes>
+    <!-- with the types of other packages that its signatures name -->
+    <javadoc.sources>io/balsa/mapreduce/*.java,**/samples/*.java,**/SparkMapReduce.java,**/JobStatus.java,**/wire/Ended.java,**/InputSize.java,**/SkippedRecord.java</javadoc.sources>
   </properties>
 
   <dependencies>
