@@ -27,7 +27,7 @@ class DeprecatedReadsTest {
         final Loopback network = new Loopback(2, AgentGroup.MAX_FRAME);
         // Member 2 never campaigns within the test.
         try (RaftNode<Long> leader = start(1, Duration.ofSeconds(1), network);
-            RaftNode<Long> follower = start(2, Duration.ofMinutes(5), network)) {
+             RaftNode<Long> follower = start(2, Duration.ofMinutes(5), network)) {
             assertEquals(1, follower.read(() -> 1, LONG));
 
             assertInstanceOf(LookOutcome.Seen.class, leader.look(() -> 1, LONG));

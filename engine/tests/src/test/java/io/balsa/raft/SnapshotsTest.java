@@ -338,7 +338,8 @@ class SnapshotsTest {
         storage.votes.persist(1, 1);
         final RaftException refused = assertThrows(RaftException.class, () -> new RaftAgent<>(
             RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).windowBytes(64 << 10).proposalBytes(1 << 14)
-                .maxPending(16).build(), storage,
+                .maxPending(16).build(),
+            storage,
             new Loopback(1, 4 << 10).port(1), new Ledger(0), Runnable::run, new SplittableRandom(1), 0));
         assertTrue(refused.getMessage().startsWith("the log begins with entry 10, but the newest intact"),
             refused.getMessage());
