@@ -21,9 +21,9 @@ public final class Hosts implements AutoCloseable {
 
     private final Path scratch;
     /** Each of these processes keeps one namespace alive. */
-    private final List<Child> holders = new ArrayList<>();
+    private final List<Responder> holders = new ArrayList<>();
     private final List<String> environment = new ArrayList<>();
-    private Child emulator;
+    private Responder emulator;
     private String routeOptions = "";
 
     private Hosts(Path scratch) {
@@ -35,14 +35,14 @@ public final class Hosts implements AutoCloseable {
         for (List<String> probe : List.of(List.of("unshare", "-V"), List.of("nsenter", "-V"), List.of("ip", "-V"),
             List.of("cc", "--version"))) {
             try {
-                Child.run(probe, "");
+                Responder.run(probe, "");
             } catch (IOException e) {
                 return Optional.of("hosts need the program " + probe.getFirst()
                     + " on the PATH: install util-linux, iproute2 and gcc");
             }
         }
         try {
-            Child.run(isolated(List.of("ip", "tuntap", "add", "wire", "mode", "tun")), "");
+            Responder.run(isolated(List.of("ip", "tuntap", "add", "wire", "mode", "tun")), "");
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("hosts need the rights for namespaces and /dev/net/tun (" + e.getMessage()
@@ -74,11 +74,11 @@ public final class Hosts implements AutoCloseable {
         final List<String> command = new ArrayList<>(List.of(compile("emulator", List.of())));
         for (int id = 0; id < count; id++) {
             // TCP would otherwise begin a connection with what it has learnt about an earlier link.
-            holders.add(new Child("host " + id, List.of("unshare", "--net", "sh", "-c",
-                "echo 1 >/proc/sys/net/ipv4/tcp_no_metrics_save && echo " + Child.READY + " && exec cat")));
+            holders.add(new Responder("host " + id, List.of("unshare", "--net", "sh", "-c",
+                "echo 1 >/proc/sys/net/ipv4/tcp_no_metrics_save && echo " + Responder.READY + " && exec cat")));
             command.add(namespace(id));
         }
-        emulator = new Child("the link emulator", command);
+        emulator = new Responder("the link emulator", command);
         for (int id = 0; id < count; id++) {
             configure(id, "link set lo up", "address add " + address(id) + " dev wire",
                 "link set wire txqueuelen 20000 up");
@@ -121,7 +121,7 @@ public final class Hosts implements AutoCloseable {
         Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1");
         for (int id = 0; id < holders.size(); id++) {
             final String device = "host" + id;
-            Child.run(IP, lines("link set lo up",
+            Responder.run(IP, lines("link set lo up",
                 "link add " + device + " up type veth peer name caller netns " + holders.get(id).pid(),
                 "address add " + CALLER + " peer " + address(id) + " dev " + device));
             configure(id, "link set caller up", "address add " + address(id) + " peer " + CALLER + " dev caller");
@@ -163,7 +163,7 @@ public final class Hosts implements AutoCloseable {
         if (emulator != null) {
             emulator.close();
         }
-        holders.forEach(Child::close);
+        holders.forEach(Responder::close);
     }
 
     private void route(String way) throws IOException {
@@ -173,7 +173,7 @@ public final class Hosts implements AutoCloseable {
     }
 
     private void configure(int id, String... requests) throws IOException {
-        Child.run(on(id, IP), lines(requests));
+        Responder.run(on(id, IP), lines(requests));
     }
 
     private String namespace(int id) {
@@ -183,7 +183,7 @@ public final class Hosts implements AutoCloseable {
     private String compile(String name, List<String> options) throws IOException {
         final String product = scratch.resolve(name).toAbsolutePath().toString();
         try (InputStream source = Hosts.class.getResourceAsStream(name + ".c")) {
-            Child.run(joined(List.of("cc", "-O2", "-o", product, "-x", "c", "-"), options),
+            Responder.run(joined(List.of("cc", "-O2", "-o", product, "-x", "c", "-"), options),
                 new String(source.readAllBytes(), StandardCharsets.UTF_8));
         }
         return product;

@@ -31,7 +31,7 @@ final class TcpEnd {
             server.bind(RECEIVER);
             Thread.ofPlatform().daemon().start(() -> end.receive(server));
         }
-        System.out.println(Child.READY);
+        System.out.println(Responder.READY);
         final BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String request = requests.readLine(); request != null; request = requests.readLine()) {
             final String[] limits = request.split(" ", -1);
@@ -46,7 +46,7 @@ final class TcpEnd {
         connection.setTcpNoDelay(true);
         connection.setSoTimeout(TIMEOUT_MS);
         connection.connect(RECEIVER, TIMEOUT_MS);
-        return Child.READY;
+        return Responder.READY;
     }
 
     private String send(long mostBytes, long mostNs) throws IOException {

@@ -11,8 +11,8 @@ public final class TcpStream implements AutoCloseable {
     /** The host that receives. */
     public static final int RECEIVER = 1;
 
-    private final Child receiver;
-    private final Child sender;
+    private final Responder receiver;
+    private final Responder sender;
 
     /** Starts a process at each end. */
     public TcpStream(Hosts hosts) throws IOException {
@@ -25,8 +25,8 @@ public final class TcpStream implements AutoCloseable {
         }
     }
 
-    private static Child start(Hosts hosts, int id) throws IOException {
-        return new Child("the TCP stream on host " + id, hosts.on(id, List.of(
+    private static Responder start(Hosts hosts, int id) throws IOException {
+        return new Responder("the TCP stream on host " + id, hosts.on(id, List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx32m", "-XX:-UsePerfData",
             "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), TcpEnd.class.getName(),
             String.valueOf(id))));

@@ -127,9 +127,9 @@ final class HostsTest {
     void theNamespacesGoWithTheHosts() throws IOException {
         final String namespace = output("stat", "-L", "-c", "%i", "/proc/self/ns/net");
         final List<String> listed = List.of("sh", "-c", "ls -l /proc/[0-9]*/ns/net | grep -qw " + namespace);
-        Child.run(listed, "");
+        Responder.run(listed, "");
         hosts.close();
-        assertThrows(IOException.class, () -> Child.run(listed, ""));
+        assertThrows(IOException.class, () -> Responder.run(listed, ""));
     }
 
     private double deliveredOver(String link) throws Exception {

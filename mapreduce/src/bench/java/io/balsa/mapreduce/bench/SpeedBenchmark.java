@@ -20,7 +20,7 @@ public final class SpeedBenchmark {
 
     private final Path directory;
     private final List<Result> results = new ArrayList<>();
-    private final List<Child> children = new ArrayList<>();
+    private final List<RowProcess> children = new ArrayList<>();
 
     private SpeedBenchmark(Path directory) {
         this.directory = directory;
@@ -29,7 +29,7 @@ public final class SpeedBenchmark {
     public static void main(String[] args) throws Exception {
         final Path directory = Path.of(System.getProperty("balsa.bench.dir", "target")).toAbsolutePath();
         if (args.length == 2 && args[0].equals(ROW)) {
-            Child.serve(Rows.ALL.get(Integer.parseInt(args[1])), directory);
+            RowProcess.serve(Rows.ALL.get(Integer.parseInt(args[1])), directory);
             return;
         }
         new SpeedBenchmark(directory).run(args);
@@ -42,13 +42,13 @@ public final class SpeedBenchmark {
                 if (isAskedFor(Rows.ALL.get(row), names)) {
                     ZipfText.make(text.in(directory), text, BYTES);
                     results.add(new Result(Rows.ALL.get(row)));
-                    children.add(new Child(row, directory));
+                    children.add(new RowProcess(row, directory));
                 }
             }
             warm();
             takeTurns();
         } finally {
-            for (final Child child : children) {
+            for (final RowProcess child : children) {
                 child.close();
             }
         }
@@ -85,7 +85,7 @@ public final class SpeedBenchmark {
             for (int i = 0; i < children.size(); i++) {
                 final int runs = results.get(i).row().runs();
                 if (round * runs / rounds != (round + 1) * runs / rounds) {
-                    final Child.Turn turn = children.get(i).turn();
+                    final RowProcess.Turn turn = children.get(i).turn();
                     results.get(i).add(BYTES / 1e6 / turn.seconds(), turn.answer());
                 }
             }

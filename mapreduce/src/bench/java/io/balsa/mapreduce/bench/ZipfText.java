@@ -27,7 +27,7 @@ final class ZipfText {
         final long files = text == Text.SMALL ? Math.max(1, bytes / SMALL_FILE) : FILES;
         final Path done = directory.resolve(".done");
         if (!Files.exists(done) || !Files.readString(done).equals(Long.toString(bytes))) {
-            Child.remove(Files.createDirectories(directory));
+            RowProcess.remove(Files.createDirectories(directory));
             Files.createDirectories(directory);
             final byte[][] words = words(zipf ? ZIPF_WORDS : EVEN_WORDS);
             final double[] cumulative = zipf ? cumulative(words.length) : new double[0];

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.balsa.benchmarks.hosts.Child;
+import io.balsa.benchmarks.hosts.Responder;
 import io.balsa.raft.spi.Trees;
 
 /** Runs the process of one member, and reports an end that the drill did not cause. */
@@ -82,7 +82,7 @@ final class Node {
     /** Sends a signal such as {@code STOP}. */
     synchronized void signal(String signal) throws IOException {
         if (runs()) {
-            Child.run(List.of("sh", "-c", "kill -" + signal + " " + process.pid()), "");
+            Responder.run(List.of("sh", "-c", "kill -" + signal + " " + process.pid()), "");
         }
     }
 

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.balsa.benchmarks.hosts.Child;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
+import io.balsa.benchmarks.hosts.Responder;
 import io.balsa.raft.spi.Trees;
 import io.balsa.raft.testkit.FreePorts;
 
@@ -95,7 +95,7 @@ final class Site {
     }
 
     private static void mount(Path folder, String size) throws IOException {
-        Child.run(List.of("mount", "--no-mtab", "-t", "tmpfs", "-o", "size=" + size, "drill", folder.toString()), "");
+        Responder.run(List.of("mount", "--no-mtab", "-t", "tmpfs", "-o", "size=" + size, "drill", folder.toString()), "");
     }
 
     private boolean hasVolumes() {

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 
 /** Talks to a process that prints "ready", answers each line with a line, and ends with its input. */
-public final class Child implements AutoCloseable {
+public final class Responder implements AutoCloseable {
     static final String READY = "ready";
 
     private final String name;
     private final Process process;
 
     /** Starts the process and waits until it is ready. */
-    Child(String name, List<String> command) throws IOException {
+    Responder(String name, List<String> command) throws IOException {
         this.name = name;
         process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         final String firstLine = readLine();

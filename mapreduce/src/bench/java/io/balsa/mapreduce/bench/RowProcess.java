@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * The process of a row. It lives through the whole comparison, so that its code is compiled when it counts, and does
  * nothing but wait between its turns.
  */
-final class Child {
+final class RowProcess {
     private static final String GO = "go";
     private static final String DONE = "done ";
 
@@ -22,7 +22,7 @@ final class Child {
     private final Process process;
     private final BufferedReader answers;
 
-    Child(int number, Path directory) throws IOException {
+    RowProcess(int number, Path directory) throws IOException {
         row = Rows.ALL.get(number);
         log = directory.resolve("speed-row-" + number + ".log");
         process = new ProcessBuilder(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
