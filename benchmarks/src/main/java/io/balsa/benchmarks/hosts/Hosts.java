@@ -190,7 +190,7 @@ public final class Hosts implements AutoCloseable {
     }
 
     private static String lines(String... lines) {
-        return String.join("\n", lines) + '\n';
+        return String.join("\n", lines);
     }
 
     private static List<String> joined(List<String> first, List<String> second) {

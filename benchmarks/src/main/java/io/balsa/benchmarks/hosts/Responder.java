@@ -1,22 +1,24 @@
 package io.balsa.benchmarks.hosts;
 
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.io.InterruptedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
+
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 
 /** Talks to a process that prints "ready", answers each line with a line, and ends with its input. */
 public final class Responder implements AutoCloseable {
     static final String READY = "ready";
 
     private final String name;
-    private final Process process;
+    private final Child process;
 
     /** Starts the process and waits until it is ready. */
     Responder(String name, List<String> command) throws IOException {
         this.name = name;
-        process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        process = Launch.of(command).errorsTo(Redirect.INHERIT).start();
         final String firstLine = readLine();
         if (!firstLine.equals(READY)) {
             close();
@@ -26,23 +28,27 @@ public final class Responder implements AutoCloseable {
 
     /** Runs a command to its end. A failure carries the first line of its output. */
     public static void run(List<String> command, String input) throws IOException {
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try (Writer in = process.outputWriter(StandardCharsets.UTF_8)) {
-            in.write(input);
-        }
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException(output.lines().findFirst().orElse(String.join(" ", command) + " failed"));
+        try (Child process = Launch.of(command).start()) {
+            if (!input.isEmpty()) {
+                process.send(input);
+            }
+            process.endInput();
+            final List<String> output = process.output().lines().toList();
+            if (process.awaitExit() != 0) {
+                throw new IOException(output.isEmpty() ? String.join(" ", command) + " failed" : output.getFirst());
+            }
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException(command.getFirst() + " was interrupted");
         }
     }
 
     synchronized String ask(String request) throws IOException {
-        process.outputWriter(StandardCharsets.UTF_8).append(request).append('\n').flush();
+        process.send(request);
         return readLine();
     }
 
     private String readLine() throws IOException {
-        final String line = process.inputReader(StandardCharsets.UTF_8).readLine();
+        final String line = process.output().readLine();
         if (line == null) {
             throw new IOException(name + " has ended");
         }
@@ -54,11 +60,11 @@ public final class Responder implements AutoCloseable {
     }
 
     long cpuNs() {
-        return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
+        return process.cpuNs();
     }
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

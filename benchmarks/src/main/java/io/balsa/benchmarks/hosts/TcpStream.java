@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.hosts;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
+
+import io.balsa.harness.Jvm;
 
 /** Drives one TCP connection from host 0 to host 1, to show what the link can carry. */
 public final class TcpStream implements AutoCloseable {
@@ -26,10 +26,8 @@ public final class TcpStream implements AutoCloseable {
     }
 
     private static Responder start(Hosts hosts, int id) throws IOException {
-        return new Responder("the TCP stream on host " + id, hosts.on(id, List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx32m", "-XX:-UsePerfData",
-            "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), TcpEnd.class.getName(),
-            String.valueOf(id))));
+        return new Responder("the TCP stream on host " + id,
+            hosts.on(id, Jvm.withoutFlags(TcpEnd.class, "-Xmx32m", "-XX:-UsePerfData").with(id).words()));
     }
 
     /** Opens a new connection in place of the present one. */

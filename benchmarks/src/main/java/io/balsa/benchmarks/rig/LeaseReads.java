@@ -1,18 +1,23 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.balsa.benchmarks.JvmArguments;
 import io.balsa.benchmarks.NodeLogs;
 import io.balsa.benchmarks.Scratch;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.harness.report.Table;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.ChangeOutcome;
@@ -55,35 +60,31 @@ final class LeaseReads {
             System.err.println("rig: " + obstacle);
             System.exit(EX_UNAVAILABLE);
         });
-        final List<Process> members = new ArrayList<>();
+        final List<Child> members = new ArrayList<>();
         try (Scratch scratch = new Scratch(); Hosts hosts = Hosts.create(Subject.NODES, scratch.resolve("."))) {
             hosts.use(Link.parse(LINK));
             try {
                 for (int id = 0; id < Subject.NODES; id++) {
                     members.add(start(hosts, id, scratch.resolve("member-" + id)));
                 }
-                if (!members.getFirst().waitFor(LONGEST_SECONDS, TimeUnit.SECONDS)
-                    || members.getFirst().exitValue() != 0) {
+                if (!members.getFirst().endsWithin(Duration.ofSeconds(LONGEST_SECONDS))
+                    || members.getFirst().status() != 0) {
                     throw new IllegalStateException("member 0 did not finish its reads, see above");
                 }
             } finally {
-                for (final Process member : members) {
-                    member.getOutputStream().close();
-                    member.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                    member.destroyForcibly();
+                for (final Child member : members) {
+                    member.endInput();
+                    member.endsWithin(TIMEOUT);
+                    member.close();
                 }
             }
         }
     }
 
-    private static Process start(Hosts hosts, int id, Path dir) throws IOException {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JvmArguments.ofBalsa());
-        command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), LeaseReads.class.getName(),
-            String.valueOf(id), dir.toString()));
-        return new ProcessBuilder(hosts.on(id, command)).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE)
-            .start();
+    private static Child start(Hosts hosts, int id, Path dir) throws IOException {
+        final Launch jvm = Jvm.of(LeaseReads.class, Stream.concat(JvmArguments.ofBalsa().stream(),
+            Stream.of("-Xmx256m")).toList()).with(id, dir);
+        return Launch.of(hosts.on(id, jvm.words())).outputTo(Redirect.INHERIT).errorsTo(Redirect.INHERIT).start();
     }
 
     private static void runMember(int id, Path dir) throws IOException, InterruptedException {

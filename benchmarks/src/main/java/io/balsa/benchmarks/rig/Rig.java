@@ -2,7 +2,7 @@ package io.balsa.benchmarks.rig;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 
 import io.balsa.benchmarks.JvmArguments;
 import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.raft.spi.Trees;
 
 /**
@@ -40,7 +43,7 @@ public final class Rig {
     private final Plan plan;
     private final List<String> args;
     private final Thread measuring = Thread.currentThread();
-    private Process running;
+    private Child running;
     private volatile boolean ending;
 
     private Rig(Plan plan, List<String> args) {
@@ -166,17 +169,17 @@ public final class Rig {
             "balsa-rig-");
         final List<Cell> cells = new ArrayList<>();
         try {
-            final Process process = start(command(job, scratch, memory));
+            final Child process = start(command(job, scratch, memory));
             final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
             final long limitNs =
                 TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout())
                     + 2L * plan.rates().size() * plan.rateNs();
-            CompletableFuture.delayedExecutor(limitNs, TimeUnit.NANOSECONDS).execute(() -> end(process));
-            try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+            CompletableFuture.delayedExecutor(limitNs, TimeUnit.NANOSECONDS).execute(process::close);
+            try (BufferedReader lines = process.output()) {
                 cells.addAll(new JobOutput(scratch, memory).read(lines));
             }
-            if (process.waitFor() != 0) {
-                System.err.printf(Locale.ROOT, "rig: %s failed with status %d, see above%n", job, process.exitValue());
+            if (process.awaitExit() != 0) {
+                System.err.printf(Locale.ROOT, "rig: %s failed with status %d, see above%n", job, process.status());
             }
         } finally {
             Trees.delete(scratch);
@@ -185,11 +188,11 @@ public final class Rig {
         return cells;
     }
 
-    private synchronized Process start(List<String> command) throws IOException {
+    private synchronized Child start(List<String> command) throws IOException {
         if (ending) {
             throw new IllegalStateException("ended before all was measured");
         }
-        running = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        running = Launch.of(command).errorsTo(Redirect.INHERIT).start();
         return running;
     }
 
@@ -198,7 +201,7 @@ public final class Rig {
         synchronized (this) {
             ending = true;
             if (running != null) {
-                end(running);
+                running.close();
             }
         }
         try {
@@ -208,15 +211,9 @@ public final class Rig {
         }
     }
 
-    /** With its nodes, of which not all notice that they are alone. */
-    private static void end(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-    }
-
     private List<String> command(Job job, Path scratch, Path memory) {
         final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(Jvm.JAVA);
         command.addAll(JvmArguments.ofBalsa());
         command.addAll(JVM_OPTIONS);
         if (job.layout() == Layout.HOSTS) {

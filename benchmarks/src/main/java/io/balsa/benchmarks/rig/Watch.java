@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.benchmarks.FloorFile;
 import io.balsa.benchmarks.rig.Incident.Cause;
+import io.balsa.harness.Launch;
 
 /**
  * Watches the machine during an open loop. It runs in the rig's own process, which the pauses of a measured JVM do not
@@ -81,16 +82,11 @@ final class Watch {
     private static boolean takePrecedence(int core) throws InterruptedException {
         try {
             final String thread = Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString();
-            return succeeds("taskset", "-cp", String.valueOf(core), thread)
-                && succeeds("chrt", "-f", "-p", "1", thread);
+            return Launch.of("taskset", "-cp", core, thread).succeeds()
+                && Launch.of("chrt", "-f", "-p", 1, thread).succeeds();
         } catch (IOException missing) {
             return false;
         }
-    }
-
-    private static boolean succeeds(String... command) throws IOException, InterruptedException {
-        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start().waitFor() == 0;
     }
 
     private Void stolenTime() {

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.balsa.benchmarks.Scratch;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.harness.report.Table;
 
 /**
@@ -78,13 +80,10 @@ final class Young implements AutoCloseable {
 
     private void typed() throws IOException, InterruptedException {
         for (int id = 0; id < Subject.NODES; id++) {
-            final List<String> command = new ArrayList<>();
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-            command.addAll(List.of("-cp", System.getProperty("java.class.path"), YoungMember.class.getName(),
-                String.valueOf(id), scratch.resolve("node" + id).toString()));
-            Stream.of(0, 10, 20).forEach(offset -> command.add("127.0.0.1:" + (FIRST_PORT + offset)));
-            start(command, ProcessBuilder.Redirect.INHERIT);
+            final Launch jvm = Jvm.of(YoungMember.class, ManagementFactory.getRuntimeMXBean().getInputArguments())
+                .with(id, scratch.resolve("node" + id));
+            Stream.of(0, 10, 20).forEach(offset -> jvm.with("127.0.0.1:" + (FIRST_PORT + offset)));
+            start(jvm.words(), ProcessBuilder.Redirect.INHERIT);
         }
         final int leader = Integer.parseInt(nextLine());
         print("typed", "first", System.nanoTime() - startNs, "", times(nextLine()));

@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ final class HostsTest {
         private Probe() {
         }
 
-        public static void main(String[] args) throws IOException {
+        public static void main(String[] args) throws Exception {
             try (DatagramSocket socket = new DatagramSocket()) {
                 socket.setReceiveBufferSize(1 << 20);
                 final byte[] payload = new byte[PACKET_BYTES - HEADER_BYTES];
@@ -50,7 +50,7 @@ final class HostsTest {
     }
 
     @BeforeEach
-    void makeHosts(@TempDir Path scratch) throws IOException {
+    void makeHosts(@TempDir Path scratch) throws Exception {
         OBSTACLE.ifPresent(obstacle -> System.err.println("HostsTest is skipped: " + obstacle));
         assumeTrue(OBSTACLE.isEmpty(), OBSTACLE::get);
         hosts = Hosts.create(2, scratch);
@@ -64,7 +64,7 @@ final class HostsTest {
     }
 
     @Test
-    void tcpIsHeldToTheRoundTripAndTheRate() throws IOException {
+    void tcpIsHeldToTheRoundTripAndTheRate() throws Exception {
         hosts.use(Link.parse("8mbit+50ms+1000kib"));
         try (TcpStream stream = new TcpStream(hosts)) {
             stream.connect();
@@ -113,18 +113,18 @@ final class HostsTest {
     }
 
     @Test
-    void socketBuffersAreLimited() throws IOException {
+    void socketBuffersAreLimited() throws Exception {
         hosts.limitSocketBuffers(50_000);
         assertEquals("50000", probe(0));
     }
 
     @Test
-    void aHostHasNoRouteOut() throws IOException {
+    void aHostHasNoRouteOut() throws Exception {
         assertEquals("198.18.0.0/24 dev wire scope link", output("ip", "route"));
     }
 
     @Test
-    void theNamespacesGoWithTheHosts() throws IOException {
+    void theNamespacesGoWithTheHosts() throws Exception {
         final String namespace = output("stat", "-L", "-c", "%i", "/proc/self/ns/net");
         final List<String> listed = List.of("sh", "-c", "ls -l /proc/[0-9]*/ns/net | grep -qw " + namespace);
         Responder.run(listed, "");
@@ -138,21 +138,18 @@ final class HostsTest {
         return (double) hosts.traffic(1).delivered() / PACKET_BYTES;
     }
 
-    private void sendAll() throws IOException {
+    private void sendAll() throws Exception {
         probe(PACKETS);
         while (hosts.traffic(1).addressed() < PACKETS * PACKET_BYTES) {
             Thread.onSpinWait();
         }
     }
 
-    private String probe(int packets) throws IOException {
-        return output(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-            System.getProperty("java.class.path"), Probe.class.getName(), String.valueOf(packets));
+    private String probe(int packets) throws Exception {
+        return output(Jvm.of(Probe.class, List.of()).with(packets).words().toArray(String[]::new));
     }
 
-    private String output(String... command) throws IOException {
-        try (InputStream out = new ProcessBuilder(hosts.on(0, List.of(command))).start().getInputStream()) {
-            return new String(out.readAllBytes(), StandardCharsets.UTF_8).strip();
-        }
+    private String output(String... command) throws Exception {
+        return Launch.of(hosts.on(0, List.of(command))).errorsApart().run().output().strip();
     }
 }

@@ -21,6 +21,8 @@ import java.util.TreeMap;
 
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,7 +132,7 @@ final class HostsLayoutTest {
     void theRigMeasuresALinkAndLeavesNothingBehind(@TempDir Path dir) throws Exception {
         final Optional<String> obstacle = Hosts.obstacle();
         assumeTrue(obstacle.isEmpty(), obstacle::get);
-        final String report = output(rig(dir), 0);
+        final String report = rig(dir).run().expect(0).output();
         assertHas(report, "| zones | one TCP stream | 1,024,000 | **");
         assertHas(report, "| loopback | one TCP stream | **");
         assertFalse(report.contains("FAILED"), report);
@@ -141,32 +143,19 @@ final class HostsLayoutTest {
 
     @Test
     void aMissingProgramIsNamedInOneLine(@TempDir Path dir) throws Exception {
-        final ProcessBuilder rig = rig(dir);
-        rig.environment().put("PATH", dir.toString());
         assertEquals("rig: hosts need the program unshare on the PATH: install util-linux, iproute2 and gcc\n",
-            output(rig, 69));
+            rig(dir).variable("PATH", dir).run().expect(69).output());
     }
 
     @Test
     void helpListsTheOptionsAndMeasuresNothing(@TempDir Path dir) throws Exception {
-        final ProcessBuilder rig = rig(dir);
-        rig.command().add("--help");
-        assertEquals(Plan.USAGE + "\n", output(rig, 0));
+        assertEquals(Plan.USAGE + "\n", rig(dir).with("--help").run().expect(0).output());
     }
 
-    private static ProcessBuilder rig(Path dir) {
-        final String classes = System.getProperty("java.class.path");
-        final ProcessBuilder rig = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java") + "",
-            "-Drig.dir=" + dir.resolve("data"), "-Drig.own=" + classes, "-cp", classes, Rig.class.getName(), "--layout",
-            "hosts", "--link", "zones", "--systems", "tcp", "--repeats", "1", "--seconds", "0.1", "--state", "1024000");
-        rig.environment().keySet().retainAll(Set.of("PATH"));
-        return rig.redirectErrorStream(true);
-    }
-
-    private static String output(ProcessBuilder command, int status) throws Exception {
-        final Process process = command.start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(status, process.waitFor(), output);
-        return output;
+    private static Launch rig(Path dir) {
+        return Jvm.of(Rig.class, List.of("-Drig.dir=" + dir.resolve("data"), "-Drig.own=" + Jvm.CLASS_PATH))
+            .with("--layout", "hosts", "--link", "zones", "--systems", "tcp", "--repeats", "1", "--seconds", "0.1",
+                "--state", "1024000")
+            .environment(variables -> variables.keySet().retainAll(Set.of("PATH")));
     }
 }

@@ -64,6 +64,11 @@ public final class Launch {
         return this;
     }
 
+    /** Removes the variables {@code BALSA_*}: the user's settings could name another group. */
+    public Launch withoutSettings() {
+        return environment(variables -> variables.keySet().removeIf(name -> name.startsWith("BALSA_")));
+    }
+
     /** Reads stdin from a file instead of a pipe. */
     public Launch inputFrom(Path file) {
         builder.redirectInput(file.toFile());

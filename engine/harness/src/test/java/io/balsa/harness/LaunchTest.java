@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +45,12 @@ class LaunchTest {
         Files.writeString(dir.resolve("here"), "file\n");
         assertEquals(List.of("7", "file", "input"), Launch.of("sh", "-c", "echo $NUMBER; cat here -").in(dir)
             .variable("NUMBER", 7).inputFrom(Files.writeString(dir.resolve("in"), "input\n")).run().lines());
+    }
+
+    @Test
+    void onlyTheUsersSettingsAreLeftOut() throws Exception {
+        assertEquals(List.of("kept"), Launch.of("sh", "-c", "echo $BALSA_CLUSTER$OTHER")
+            .variables(Map.of("BALSA_CLUSTER", "theirs", "OTHER", "kept")).withoutSettings().run().lines());
     }
 
     @Test

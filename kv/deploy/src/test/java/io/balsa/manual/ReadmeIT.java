@@ -85,8 +85,7 @@ final class ReadmeIT {
             .replaceAll(port -> String.valueOf(PORT + Integer.parseInt(port.group(1))))
             .replace("/tmp/", "'" + dir + "'/");
         STARTED.add(Launch.of("sh", "-c", "exec " + relocated).in(Page.ROOT).errorsTo(dir.resolve("stderr"))
-            .environment(variables -> variables.keySet().removeIf(name -> name.startsWith("BALSA_")))
-            .variable("JAVA_HOME", Jvm.HOME).variable("BALSA_CLUSTER", "127.0.0.1:" + PORT)
+            .withoutSettings().variable("JAVA_HOME", Jvm.HOME).variable("BALSA_CLUSTER", "127.0.0.1:" + PORT)
             .variable("BALSA_OPTS", Jvm.QUICK_START).start());
         return STARTED.getLast();
     }

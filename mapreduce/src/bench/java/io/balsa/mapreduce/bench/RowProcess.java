@@ -3,11 +3,15 @@ package io.balsa.mapreduce.bench;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
 
 /**
  * The process of a row. It lives through the whole comparison, so that its code is compiled when it counts, and does
@@ -19,19 +23,16 @@ final class RowProcess {
 
     private final Row row;
     private final Path log;
-    private final Process process;
-    private final BufferedReader answers;
+    private final Child process;
 
     RowProcess(int number, Path directory) throws IOException {
         row = Rows.ALL.get(number);
         log = directory.resolve("speed-row-" + number + ".log");
-        process = new ProcessBuilder(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx" + row.heap(), "-XX:+UseParallelGC", "-XX:+IgnoreUnrecognizedVMOptions",
-            "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED",
-            "-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider", "-Dbalsa.bench.dir=" + directory,
-            "-cp", System.getProperty("java.class.path"), SpeedBenchmark.class.getName(), SpeedBenchmark.ROW,
-            Integer.toString(number))).redirectError(log.toFile()).start();
-        answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        process = Jvm.of(SpeedBenchmark.class, List.of("-Xmx" + row.heap(), "-XX:+UseParallelGC",
+            "-XX:+IgnoreUnrecognizedVMOptions", "--sun-misc-unsafe-memory-access=allow",
+            "--enable-native-access=ALL-UNNAMED", "-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider",
+            "-Dbalsa.bench.dir=" + directory)).with(SpeedBenchmark.ROW, number).errorsTo(Redirect.to(log.toFile()))
+            .start();
     }
 
     /** What one run came to. */
@@ -40,8 +41,8 @@ final class RowProcess {
 
     /** Lets it count once. */
     Turn turn() throws IOException {
-        process.getOutputStream().write((GO + "\n").getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().flush();
+        process.send(GO);
+        final BufferedReader answers = process.output();
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
             if (line.startsWith(DONE)) {
                 final String[] fields = line.split(" ");
@@ -77,7 +78,7 @@ final class RowProcess {
 
     /** Ends the process, and waits for its end. */
     void close() throws IOException, InterruptedException {
-        process.getOutputStream().close();
-        process.waitFor();
+        process.endInput();
+        process.awaitExit();
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.drill;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.benchmarks.hosts.Hosts;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.Trees;
 import picocli.CommandLine;
@@ -82,24 +85,20 @@ public final class Drill {
         command.addAll(arguments);
         // The run's input stays a pipe: it ends when this process does, even by SIGKILL.
         run.complete(new ProcessBuilder(obstacle.isEmpty() ? Hosts.isolated(command) : command)
-            .redirectOutput(ProcessBuilder.Redirect.INHERIT).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+            .redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT).start());
         return run.join().waitFor();
     }
 
     /** Returns the command line of a JVM with the classes and flags of this one. */
     static List<String> java(Class<?> main, List<String> options) {
-        final List<String> command = new ArrayList<>(List.of(javaExecutable()));
+        final List<String> command = new ArrayList<>(List.of(Jvm.JAVA));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .filter(flag -> !flag.startsWith("-XX:") && !flag.startsWith("-Xmx")).forEach(command::add);
         // The files of performance data are named by process ids, which isolated processes count anew.
         command.add("-XX:+PerfDisableSharedMem");
         command.addAll(options);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of("-cp", Jvm.CLASS_PATH, main.getName()));
         return command;
-    }
-
-    static String javaExecutable() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
     private static void leaveOut(Set<Fault> faults, Set<Fault> impossible, String why) {
@@ -118,10 +117,8 @@ public final class Drill {
         try (FileChannel lock = FileChannel.open(dir.resolve("drill.lock"),
             StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
-            final ProcessBuilder build = new ProcessBuilder(ROOT.resolve(".ci/formats/build-version").toString(),
-                former.commit(), dir.toString()).inheritIO();
-            build.environment().put("JAVA_HOME", System.getProperty("java.home"));
-            final int status = build.start().waitFor();
+            final int status = Launch.of(ROOT.resolve(".ci/formats/build-version"), former.commit(), dir)
+                .variable("JAVA_HOME", Jvm.HOME).outputTo(Redirect.INHERIT).errorsTo(Redirect.INHERIT).run().status();
             if (status != 0 && status != NO_HISTORY) {
                 throw new IOException("the build of " + former + " failed; see " + dir.resolve("build.log"));
             }
@@ -134,11 +131,8 @@ public final class Drill {
      * lengthen the first fault. The command line is refused afterwards, so no node starts.
      */
     private static void rehearse(Path root) throws IOException, InterruptedException {
-        final ProcessBuilder launcher = new ProcessBuilder(root.resolve("kv/bin/balsa").toString(), "node", "--id",
-            "none").redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        launcher.environment().keySet().removeIf(variable -> variable.startsWith("BALSA_"));
-        launcher.environment().put("BALSA_JAVA", javaExecutable());
-        launcher.start().waitFor();
+        Launch.of(root.resolve("kv/bin/balsa"), "node", "--id", "none").withoutSettings()
+            .variable("BALSA_JAVA", Jvm.JAVA).run();
     }
 
     private static void cleanUp(CompletableFuture<Process> run, Path dir, Path buffers) {

@@ -1,10 +1,10 @@
 package io.balsa.benchmarks.drill;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
-import io.balsa.benchmarks.hosts.Responder;
+import io.balsa.harness.Child;
 import io.balsa.raft.spi.Trees;
 
 /** Runs the process of one member, and reports an end that the drill did not cause. */
@@ -17,7 +17,7 @@ final class Node {
     private final Site site;
     private final Site.Place place;
     private final Journal journal;
-    private Process process;
+    private Child process;
     private boolean endIsNoted;
 
     Node(String group, int id, Site site, Site.Place place, Journal journal) {
@@ -51,7 +51,7 @@ final class Node {
             return process != null;
         }
         if (!endIsNoted) {
-            journal.finding(name + " has ended with status " + process.exitValue() + "; see " + name + ".log");
+            journal.finding(name + " has ended with status " + process.status() + "; see " + name + ".log");
             ended();
         }
         return false;
@@ -60,7 +60,7 @@ final class Node {
     /** Sends SIGKILL, and waits for the end. */
     synchronized void kill() throws IOException {
         if (runs()) {
-            killProcess();
+            process.kill();
             ended();
         }
     }
@@ -68,21 +68,21 @@ final class Node {
     /** Sends SIGTERM, and waits for the end. */
     synchronized void stop() throws IOException, InterruptedException {
         if (runs()) {
-            process.toHandle().destroy();
-            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+            process.terminate();
+            if (!process.endsWithin(Duration.ofSeconds(STOP_SECONDS))) {
                 journal.finding(name + " still runs " + STOP_SECONDS + " s after SIGTERM");
-            } else if (process.exitValue() != STOPPED_BY_SIGTERM) {
-                journal.finding(name + " has ended with status " + process.exitValue() + " after SIGTERM");
+            } else if (process.status() != STOPPED_BY_SIGTERM) {
+                journal.finding(name + " has ended with status " + process.status() + " after SIGTERM");
             }
-            killProcess();
+            process.kill();
             ended();
         }
     }
 
     /** Sends a signal such as {@code STOP}. */
-    synchronized void signal(String signal) throws IOException {
+    synchronized void signal(String signal) throws IOException, InterruptedException {
         if (runs()) {
-            Responder.run(List.of("sh", "-c", "kill -" + signal + " " + process.pid()), "");
+            process.signal(signal);
         }
     }
 
@@ -90,12 +90,6 @@ final class Node {
     void wipe() throws IOException {
         kill();
         Trees.delete(place.data());
-    }
-
-    /** Unlike the process, its handle leaves the output open until it is read. */
-    private void killProcess() {
-        process.toHandle().destroyForcibly();
-        process.onExit().join();
     }
 
     private void ended() throws IOException {

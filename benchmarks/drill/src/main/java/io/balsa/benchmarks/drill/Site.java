@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -19,6 +18,8 @@ import java.util.stream.Stream;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
 import io.balsa.benchmarks.hosts.Responder;
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 import io.balsa.raft.spi.Trees;
 import io.balsa.raft.testkit.FreePorts;
 
@@ -37,7 +38,7 @@ final class Site {
     private final Journal journal;
     private final Optional<Hosts> hosts;
     private final List<Place> places = new ArrayList<>();
-    private final Map<Place, Process> processes = new HashMap<>();
+    private final Map<Place, Child> processes = new HashMap<>();
     private boolean isClosed;
 
     /**
@@ -95,7 +96,8 @@ final class Site {
     }
 
     private static void mount(Path folder, String size) throws IOException {
-        Responder.run(List.of("mount", "--no-mtab", "-t", "tmpfs", "-o", "size=" + size, "drill", folder.toString()), "");
+        Responder.run(List.of("mount", "--no-mtab", "-t", "tmpfs", "-o", "size=" + size, "drill", folder.toString()),
+            "");
     }
 
     private boolean hasVolumes() {
@@ -115,25 +117,22 @@ final class Site {
     }
 
     /** Starts a process at a place, with its output in the log of this name. */
-    synchronized Process start(Place place, List<String> command, String name) throws IOException {
+    synchronized Child start(Place place, List<String> command, String name) throws IOException {
         if (isClosed) {
             throw new IOException("the drill is ending");
         }
         final List<String> timed = !faults.contains(Fault.CLOCK) ? command
             : Stream.concat(Clocks.prefix(place.home()).stream(), command.stream()).toList();
-        final ProcessBuilder builder = new ProcessBuilder(hosts.map(all -> all.on(place.number(), timed)).orElse(timed))
-            .directory(place.home().toFile()).redirectErrorStream(true);
-        // The user's settings could name another cluster.
-        builder.environment().keySet().removeIf(variable -> variable.startsWith("BALSA_"));
-        final Process process = builder.start();
+        final Child process = Launch.of(hosts.map(all -> all.on(place.number(), timed)).orElse(timed))
+            .in(place.home()).withoutSettings().start();
         processes.put(place, process);
         Thread.ofPlatform().daemon().name(name + "-log").start(() -> keepLog(process, dir.resolve(name + ".log")));
         return process;
     }
 
     /** Puts the drill's time before each line, since a node's clock may be wrong. */
-    private void keepLog(Process process, Path log) {
-        try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+    private void keepLog(Child process, Path log) {
+        try (BufferedReader lines = process.output()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Files.writeString(log, Journal.time(journal.nowNs()) + " " + line + "\n", StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
@@ -145,7 +144,7 @@ final class Site {
 
     /** Removes what the ended process of a place has left in shared memory, and keeps the JVM's report of a crash. */
     synchronized void sweep(Place place) throws IOException {
-        final Process ended = processes.remove(place);
+        final Child ended = processes.remove(place);
         if (ended != null && faults.contains(Fault.CLOCK)) {
             Clocks.forget(ended.pid());
         }
@@ -165,7 +164,7 @@ final class Site {
     synchronized void close() {
         isClosed = true;
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-        processes.values().forEach(process -> process.onExit().join());
+        processes.values().forEach(Child::kill);
         try {
             for (Place place : places) {
                 sweep(place);

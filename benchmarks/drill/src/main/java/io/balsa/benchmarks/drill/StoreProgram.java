@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Jvm;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvGroup;
@@ -63,7 +64,7 @@ final class StoreProgram implements Program {
     public List<String> command(Node node, Start start, List<Node> members) {
         final Path root = outdated.contains(node) ? former.root() : Drill.ROOT;
         final Site.Place place = node.place();
-        final List<String> command = new ArrayList<>(List.of("env", "BALSA_JAVA=" + Drill.javaExecutable(),
+        final List<String> command = new ArrayList<>(List.of("env", "BALSA_JAVA=" + Jvm.JAVA,
             "BALSA_OPTS=-XX:+PerfDisableSharedMem " + String.join(" ", jvmOptions),
             root.resolve("kv/bin/balsa").toString(), "node", "--stop-with-parent", "--id", "" + node.id(), "--dir",
             place.data().toString(), "--aeron-dir", place.buffers().toString(), "--resp-bind", place.host(),
