@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.balsa.mmap.disk.Disk;
@@ -13,23 +14,31 @@ import org.agrona.BitUtil;
 
 /** Takes and returns the space of files, for which the JDK has no calls. */
 final class FileSpace {
+    /** The unit in which space is taken and returned. */
+    static final int PAGE = 4096;
+
     // FALLOC_FL_PUNCH_HOLE and FALLOC_FL_KEEP_SIZE
     private static final int PUNCH_HOLE = 3;
     private static final int UNSHARE_RANGE = 0x40;
     private static final Path MAPPINGS = Path.of("/proc/self/maps");
-    private static final long PAGE = SegmentSpace.PAGE;
+    private static final Set<String> RESERVING = Set.of("ext4", "xfs", "tmpfs");
 
     private FileSpace() {
     }
 
     /** Whether segments get their space ahead. Without its native part the library allocates nothing. */
     static boolean canAllocate() {
-        return Platform.CURRENT == Platform.LINUX && Journal.Library.hasNativePart();
+        return Platform.CURRENT == Platform.LINUX && ChronicleLibrary.hasNativePart();
+    }
+
+    /** Returns whether this type of file system is known to reserve the space of a file that was allocated. */
+    static boolean isReservedOn(String fileSystem) {
+        return RESERVING.contains(fileSystem);
     }
 
     /** Makes an empty file occupy {@code bytes} bytes. */
     static void allocate(Path file, long bytes) throws IOException {
-        if (Journal.Library.fallocate(file, 0, 0, bytes) && Files.size(file) >= bytes) {
+        if (ChronicleLibrary.fallocate(file, 0, 0, bytes) && Files.size(file) >= bytes) {
             return;
         }
         // The library tries several calls and keeps the error of the last, which is not the one that matters.
@@ -39,7 +48,7 @@ final class FileSpace {
         }
         // The C library or the file system lacks the call. Zeros take the space as surely.
         try (RandomAccessFile zeroed = new RandomAccessFile(file.toFile(), "rw")) {
-            final byte[] page = new byte[SegmentSpace.PAGE];
+            final byte[] page = new byte[PAGE];
             for (long at = 0; at < bytes; at += PAGE) {
                 zeroed.write(page, 0, (int) Math.min(PAGE, bytes - at));
             }
@@ -51,7 +60,7 @@ final class FileSpace {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(MAPPINGS) || !hasOneLink(file)) {
             return false;
         }
-        Journal.Library.releaseSegments();
+        ChronicleLibrary.releaseSegments();
         final String inode = " " + Long.toUnsignedString((long) Files.getAttribute(file, "unix:ino")) + " ";
         final String name = "/" + file.getFileName();
         try (Stream<String> mappings = Files.lines(MAPPINGS, StandardCharsets.ISO_8859_1)) {
@@ -69,19 +78,19 @@ final class FileSpace {
      * @param mayShareBlocks whether a copy by reflink may hold the file's blocks too; it then gets blocks of its own
      */
     static void reallocate(Path file, long bytes, boolean mayShareBlocks) throws IOException {
-        if (!Journal.Library.fallocate(file, 0, 0, bytes) || Files.size(file) < bytes
-            || (mayShareBlocks && !Journal.Library.fallocate(file, UNSHARE_RANGE, 0, bytes))) {
+        if (!ChronicleLibrary.fallocate(file, 0, 0, bytes) || Files.size(file) < bytes
+            || (mayShareBlocks && !ChronicleLibrary.fallocate(file, UNSHARE_RANGE, 0, bytes))) {
             throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + freeSpace(file) + " are free");
         }
-        Journal.Library.dropCache(file);
+        ChronicleLibrary.dropCache(file);
     }
 
     /** As {@link Disk#giveBack}; does nothing where the system cannot do it, or the file is a copy's as well. */
     static void giveBack(Path file, long from, long to) throws IOException {
-        final long start = BitUtil.align(from, PAGE);
+        final long start = BitUtil.align(from, (long) PAGE);
         final long length = to / PAGE * PAGE - start;
         if (length > 0 && hasOneLink(file)) {
-            Journal.Library.fallocate(file, PUNCH_HOLE, start, length);
+            ChronicleLibrary.fallocate(file, PUNCH_HOLE, start, length);
         }
     }
 

@@ -1,43 +1,31 @@
 package io.balsa.mmap;
 
 import java.io.IOException;
-import java.lang.ref.Reference;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.RaftException;
-import jnr.ffi.LibraryLoader;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.SyncMode;
-import net.openhft.chronicle.core.Jvm;
-import net.openhft.chronicle.core.OS;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
-import net.openhft.chronicle.core.shutdown.PriorityHook;
-import net.openhft.chronicle.core.threads.CleaningThreadLocal;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.queue.rollcycles.SparseRollCycles;
-import net.openhft.chronicle.threads.DiskSpaceMonitor;
 import net.openhft.chronicle.wire.DocumentContext;
 import net.openhft.posix.MAdviseFlag;
-import net.openhft.posix.PosixAPI;
-import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The Chronicle Queue of one run, and the only place that knows the library. A run's queue begins empty in a directory
- * of its own: the library never meets a file of a former run, which it might repair, rename or go on writing to.
+ * Holds the Chronicle Queue of one run. The queue begins empty in a directory of its own: the library never meets a
+ * file of a former run, which it might repair, rename or go on writing to.
  *
  * <p>A cycle is a segment: the queue's clock is our segment number. The block size is the segment size, so a segment
  * is one mapping. The queue never syncs; {@link ActiveSegment} forces the file itself, because the library's own sync
  * is asynchronous, skips pages and swallows errors.
  *
  * <p>The library's system properties are the embedder's: none stays set, and the builder overrides those that would
- * change this queue's files. {@link ChronicleRuntime} keeps the library's own start from changing the JVM.
+ * change this queue's files. {@link ChronicleStart} keeps the library's own start from changing the JVM.
  *
  * <p>All methods belong to one thread at a time.
  */
@@ -45,132 +33,10 @@ final class Journal implements AutoCloseable {
     // Its index has an entry for every 2^20 documents only: we keep our own.
     private static final SparseRollCycles CYCLE = SparseRollCycles.LARGE_HOURLY_XSPARSE;
     private static final long CYCLE_MILLIS = TimeUnit.HOURS.toMillis(1);
-    private static final int MADV_POPULATE_WRITE = 23;
-    private static final int EFAULT = 14;
     private static final long TABLE_BYTES = 128 << 10;
-    /** The kernel's page size, which is 16 or 64 KiB on some machines. Advice must begin at such a page. */
-    private static final int PAGE;
 
     static {
-        ChronicleRuntime.start();
-        PAGE = OS.pageSize();
-    }
-
-    /** Serves those who run before a queue is opened. Loading it leaves the queue's classes uninitialised. */
-    static final class Library {
-        /** The classes whose initialisation touches the whole JVM; see {@link ChronicleRuntime}. */
-        static final List<String> SHARED_CLASSES = List.of(
-            "net.openhft.chronicle.core.Jvm",
-            "net.openhft.chronicle.core.OS", // keeps an exception, and with it the classes on the stack
-            "net.openhft.chronicle.core.internal.announcer.InternalAnnouncer",
-            "net.openhft.chronicle.core.io.BackgroundResourceReleaser",
-            "net.openhft.chronicle.threads.DiskSpaceMonitor");
-
-        private static final int O_RDWR = 2;
-        private static final int POSIX_FADV_DONTNEED = 4;
-
-        /** The one call that the library's binding lacks. Public, since its implementation is generated elsewhere. */
-        public interface FileAdvice {
-            FileAdvice LIBC = LibraryLoader.create(FileAdvice.class)
-                .load(jnr.ffi.Platform.getNativePlatform().getStandardCLibraryName());
-
-            int posix_fadvise(int descriptor, long offset, long length, int advice);
-        }
-
-        private Library() {
-        }
-
-        /** Returns the modules that use the JDK's internals, the library's core first. */
-        static List<Module> modules() {
-            return List.of(Jvm.class.getModule(), Bytes.class.getModule(), PosixAPI.class.getModule());
-        }
-
-        /** With assertions on, Chronicle keeps the threads that have used it, and so their class loaders. */
-        static void forgetEndedThreads() {
-            CleaningThreadLocal.cleanupNonCleaningThreads();
-        }
-
-        static boolean hasNativePart() {
-            return !PosixAPI.posix().getClass().getSimpleName().startsWith("NoOp");
-        }
-
-        /** As {@link io.balsa.mmap.disk.Disk#mapPages}. The advice is unknown before Linux 5.14. */
-        static boolean mapPages(long mapping, int from, int to) throws IOException {
-            if (advise(mapping, from, to, MADV_POPULATE_WRITE)) {
-                return true;
-            }
-            if (Platform.CURRENT == Platform.LINUX && PosixAPI.posix().lastError() == EFAULT) {
-                throw new IOException("a page between " + from + " and " + to + " cannot be read, or has no space");
-            }
-            return false;
-        }
-
-        /** Returns whether the kernel takes the advice of {@link #mapPages}. */
-        static boolean canMapPages() {
-            return canMapPages(PAGE);
-        }
-
-        /** Tries the advice on two adjacent pages of this size: if the kernel's are larger, it refuses at least one. */
-        static boolean canMapPages(int pageBytes) {
-            final ByteBuffer memory = ByteBuffer.allocateDirect(3 * pageBytes);
-            try {
-                final long first = BitUtil.align(BufferUtil.address(memory), (long) pageBytes);
-                return advise(first, 0, 1, MADV_POPULATE_WRITE) && advise(first + pageBytes, 0, 1, MADV_POPULATE_WRITE);
-            } finally {
-                Reference.reachabilityFence(memory);
-            }
-        }
-
-        /** Returns whether the advice was taken. Its numbers are Linux's. */
-        private static boolean advise(long mapping, int from, int to, int advice) {
-            final int start = from / PAGE * PAGE;
-            return Platform.CURRENT == Platform.LINUX
-                && PosixAPI.posix().madvise(mapping + start, to - start, advice) == 0;
-        }
-
-        /** Lets the library unmap the segments that it has left, which it does on a thread of its own otherwise. */
-        static void releaseSegments() {
-            ChronicleRuntime.start();
-            BackgroundResourceReleaser.releasePendingResources();
-        }
-
-        /** As {@link ChronicleRuntime#stop}. */
-        static void stopThreads() {
-            BackgroundResourceReleaser.stop();
-            DiskSpaceMonitor.INSTANCE.close();
-            PriorityHook.clear();
-        }
-
-        /** Takes the forced pages of a file out of the page cache. Best effort. */
-        static void dropCache(Path file) {
-            final PosixAPI posix = PosixAPI.posix();
-            final int descriptor = posix.open(file.toString(), O_RDWR, 0);
-            if (descriptor >= 0) {
-                try {
-                    FileAdvice.LIBC.posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
-                } catch (LinkageError absent) {
-                    // forces then write more than they need to
-                } finally {
-                    posix.close(descriptor);
-                }
-            }
-        }
-
-        /** Makes the call of this name, and returns whether it worked. */
-        static boolean fallocate(Path file, int mode, long from, long length) throws IOException {
-            final PosixAPI posix = PosixAPI.posix();
-            final int descriptor = posix.open(file.toString(), O_RDWR, 0);
-            if (descriptor < 0) {
-                throw new IOException(file + ": " + posix.lastErrorStr());
-            }
-            try {
-                return posix.fallocate(descriptor, mode, from, length) == 0;
-            } catch (UnsatisfiedLinkError absent) {
-                return false;
-            } finally {
-                posix.close(descriptor);
-            }
-        }
+        ChronicleStart.start();
     }
 
     private final UnsafeBuffer words = new UnsafeBuffer(0, 0);
@@ -263,7 +129,7 @@ final class Journal implements AutoCloseable {
      * and interrupt the other processors each time. Best effort.
      */
     void unmapPages(int from, int to) {
-        Library.advise(mapping, from, to, MAdviseFlag.MADV_DONTNEED.value());
+        ChronicleLibrary.advise(mapping, from, to, MAdviseFlag.MADV_DONTNEED.value());
     }
 
     /**
@@ -272,7 +138,7 @@ final class Journal implements AutoCloseable {
      * durable does not depend on it.
      */
     private void adviseSmallPages() {
-        Library.advise(mapping, 0, segmentBytes, MAdviseFlag.MADV_RANDOM.value());
+        ChronicleLibrary.advise(mapping, 0, segmentBytes, MAdviseFlag.MADV_RANDOM.value());
     }
 
     /**

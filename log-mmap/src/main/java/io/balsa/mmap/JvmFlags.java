@@ -32,9 +32,9 @@ final class JvmFlags {
         // A class literal loads the class without initialising it, which would fail without the flags.
         final Module base = Object.class.getModule();
         final Module agrona = UnsafeBuffer.class.getModule();
-        final Module chronicle = Journal.Library.modules().getFirst();
+        final Module chronicle = ChronicleLibrary.modules().getFirst();
         final Set<Module> libraries = new LinkedHashSet<>(List.of(agrona));
-        libraries.addAll(Journal.Library.modules());
+        libraries.addAll(ChronicleLibrary.modules());
         final String to = namesOf(libraries);
         final List<String> missing = new ArrayList<>();
         if (!base.isExported("sun.nio.ch", chronicle)) {

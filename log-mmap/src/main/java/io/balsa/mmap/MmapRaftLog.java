@@ -580,7 +580,7 @@ final class MmapRaftLog implements RaftLog {
         Threads.join(writerThread);
         coldReader.close();
         preparer.stop();
-        Journal.Library.forgetEndedThreads();
+        ChronicleLibrary.forgetEndedThreads();
         if (!progress.failureTold()) {
             progress.checkHealthy();
         }

@@ -10,7 +10,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.balsa.mmap.disk.Disk;
-import io.balsa.mmap.disk.Strangers;
 import io.balsa.mmap.snapshot.SnapshotFiles;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
@@ -36,10 +35,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class MmapStorage implements Storage {
     private static final System.Logger LOGGER = GuardedLogger.of(MmapStorage.class);
-    /** What a directory may hold that was never formatted, or whose formatting was cut short. */
-    private static final Set<String> UNFINISHED = Set.of("lock", "log", "vote.new");
-    /** Each time, the page cache has dropped something more that the disk never had. */
-    private static final int MOST_READS = 100;
     /** What snapshots leave free for a state on disk, beside two segments for the log. */
     private static final long STATE_RESERVE_BYTES = 128 << 20;
 
@@ -88,26 +83,7 @@ public final class MmapStorage implements Storage {
      * {@code lost+found}: the only directory that may be formatted.
      */
     public static boolean isEmpty(Path dir) {
-        if (!Files.exists(dir)) {
-            return true;
-        }
-        try {
-            for (final Path file : RealDisk.REAL.list(dir, "*")) {
-                if (!UNFINISHED.contains(file.getFileName().toString()) && !isNothing(file)) {
-                    return false;
-                }
-            }
-            return SegmentFiles.list(dir).isEmpty();
-        } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
-                + "; check its path and rights", e);
-        }
-    }
-
-    /** Whether it is a stranger, or a directory, such as one on a volume of its own, that holds no others. */
-    private static boolean isNothing(Path file) throws IOException {
-        return Strangers.isStranger(file)
-            || Files.isDirectory(file) && RealDisk.REAL.list(file, "*").stream().allMatch(Strangers::isStranger);
+        return NodeFolder.isEmpty(dir);
     }
 
     /** Whether {@code dir} was formatted for a node. */
@@ -278,7 +254,7 @@ public final class MmapStorage implements Storage {
             disk.createDirectories(logDirectory);
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
             final MmapRaftLog log =
-                openLog(dir, group, config.withWriter(choice.writer()), logThread, votes, snapshots, spare);
+                LogWiring.open(dir, group, config.withWriter(choice.writer()), logThread, votes, snapshots, spare);
             return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, config);
         } catch (IOException e) {
             release(snapshots, votes, lock);
@@ -292,87 +268,6 @@ public final class MmapStorage implements Storage {
                 + "space", e);
         } catch (RuntimeException | Error e) {
             release(snapshots, votes, lock);
-            throw e;
-        }
-    }
-
-    private static MmapRaftLog openLog(Path dir, String group, MmapConfig config, ThreadOptions logThread,
-                                       VoteFile votes, SnapshotFiles snapshots, SpareSpace disk)
-        throws IOException {
-        final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
-        final Recovered recovered = findings.recovered();
-        Housekeeping.force(dir, findings, disk);
-        if (votes.identity().durability() == Durability.MEMORY_QUORUM && !findings.endsWithCleanStop()) {
-            votes.distrust(); // before anything goes by which this would be seen
-        }
-        // Before anything is removed: the number promised must never be more than a crash right now would leave.
-        votes.raiseBoot(recovered.lastRecordSeq());
-        final Progress progress = new Progress();
-        // At once: a start that fails later, on a full disk, must not leave the next to write the whole log anew.
-        final LogLength length =
-            LogLength.begin(dir, votes, recovered.lastRecordSeq(), disk, progress, System::nanoTime);
-        try {
-            Housekeeping.tidy(dir, findings, disk);
-            final Path runDirectory = SegmentFiles.runDirectory(dir, votes.bootCounter());
-            disk.createDirectory(runDirectory);
-            disk.forceDirectory(SegmentFiles.logDirectory(dir));
-            final FileWatch watch = new FileWatch(dir, recovered.segments(), snapshots, progress, System.nanoTime());
-            return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
-                progress, length, new LogLevel(votes), watch, logThread, disk);
-        } catch (IOException | RuntimeException | Error e) {
-            length.close();
-            throw e;
-        }
-    }
-
-    private static Recovery.Findings readAndWriteAnew(Path dir, VoteFile votes, Disk disk) throws IOException {
-        for (int attempt = 0; attempt < MOST_READS; attempt++) {
-            final Recovery.Findings findings = Recovery.scan(dir, votes.slot(), disk);
-            if (Housekeeping.writeAnew(findings, disk)) {
-                return findings;
-            }
-        }
-        throw new IOException(SegmentFiles.logDirectory(dir) + " holds something else each time it is read");
-    }
-
-    private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
-                                     Recovered recovered, Progress progress, LogLength length, LogLevel level,
-                                     FileWatch watch, ThreadOptions logThread, SpareSpace disk)
-        throws IOException {
-        final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"));
-        final int firstSegment = recovered.lastSegment() + 1;
-        final Tail tail = TailGrowth.firstTail(config);
-        final DirectoryForces directories = new DirectoryForces(disk, progress);
-        final ZeroedAhead zeros = new ZeroedAhead(disk, progress, config.segmentBytes(),
-            disk.writesInPlace(runDirectory), System::nanoTime);
-        final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
-        final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
-            zeros, length, directories, reuse, watch, name + "-log-preparer");
-        preparer.start(firstSegment);
-        LogWriter writer = null;
-        Journal journal = null;
-        try {
-            disk.keep(runDirectory);
-            journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
-            writer = new LogWriter(identity, runDirectory, config, MmapRaftLog.maxRecordLength(config), tail, progress,
-                journal, preparer, disk, zeros, length, directories, recovered, idle, level);
-            writer.begin();
-            final ColdReader coldReader =
-                new ColdReader(recovered.indexMap(), recovered.segments()::file, identity.storeId(), disk);
-            final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, preparer,
-                coldReader, identity.durability(), name);
-            log.start(logThread.factory());
-            if (level.isReached()) { // the run before may have kept the front, for a reuse that never came
-                preparer.giveBackBefore(recovered.neededFrom());
-            }
-            return log;
-        } catch (IOException | RuntimeException | Error e) {
-            preparer.stop();
-            if (writer != null) {
-                writer.release();
-            } else if (journal != null) {
-                journal.close();
-            }
             throw e;
         }
     }

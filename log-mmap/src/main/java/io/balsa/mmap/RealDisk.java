@@ -57,7 +57,7 @@ class RealDisk implements Disk {
 
     @Override
     public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
-        return linux && Journal.Library.mapPages(mapping, from, to);
+        return linux && ChronicleLibrary.mapPages(mapping, from, to);
     }
 
     @Override

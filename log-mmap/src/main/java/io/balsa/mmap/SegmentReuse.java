@@ -34,7 +34,7 @@ final class SegmentReuse {
         this.runDirectory = runDirectory;
         this.firstSegment = firstSegment;
         this.segmentBytes = segmentBytes;
-        this.isSafeHere = WriterChoice.reservesSpace(runDirectory, disk);
+        this.isSafeHere = disk.writesInPlace(runDirectory) && FileSpace.isReservedOn(disk.fileSystem(runDirectory));
         this.level = level;
         this.disk = disk;
     }

@@ -22,7 +22,7 @@ final class SegmentSpace {
     /** How long the writer sleeps between looks for the next segment. */
     static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The unit of the layout and of zeros ahead. The kernel's page may be a multiple of it. */
-    static final int PAGE = 4096;
+    static final int PAGE = FileSpace.PAGE;
     // For the end mark, and for the further index page that a million records would need.
     private static final int LIBRARY_END = 24 << 10;
     private static final int WORD = 4;

@@ -2,7 +2,6 @@ package io.balsa.mmap;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.mmap.MmapConfig.Writer;
@@ -19,15 +18,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record WriterChoice(Writer writer, String reason) {
-    private static final Set<String> SAFE_TO_MAP = Set.of("ext4", "xfs", "tmpfs");
-
-    /** Returns whether a file that was allocated in a directory is known to be written in place, with its own space. */
-    static boolean reservesSpace(Path directory, Disk disk) throws IOException {
-        return disk.writesInPlace(directory) && SAFE_TO_MAP.contains(disk.fileSystem(directory));
-    }
-
     static WriterChoice of(Writer wanted, Path directory, Disk disk) throws IOException {
-        return of(wanted, directory, disk, Journal.Library::canMapPages);
+        return of(wanted, directory, disk, ChronicleLibrary::canMapPages);
     }
 
     static WriterChoice of(Writer wanted, Path directory, Disk disk, BooleanSupplier canMapPages) throws IOException {
@@ -38,7 +30,7 @@ public record WriterChoice(Writer writer, String reason) {
         if (!disk.writesInPlace(directory)) {
             return new WriterChoice(Writer.CALLS, type + " copies on write, so that a mapped page may find no space");
         }
-        if (!SAFE_TO_MAP.contains(type)) {
+        if (!FileSpace.isReservedOn(type)) {
             return new WriterChoice(Writer.CALLS, type + " is not known to reserve space for mapped pages");
         }
         if (!FileSpace.canAllocate()) {

@@ -60,9 +60,9 @@ class WriterChoiceTest {
 
     @Test
     void theProbeFailsWherePagesAreLargerThanAssumed() {
-        assumeTrue(Journal.Library.canMapPages(64 << 10), "this kernel knows no MADV_POPULATE_WRITE");
-        assertTrue(Journal.Library.canMapPages());
-        assertFalse(Journal.Library.canMapPages(UnsafeApi.pageSize() / 2));
+        assumeTrue(ChronicleLibrary.canMapPages(64 << 10), "this kernel knows no MADV_POPULATE_WRITE");
+        assertTrue(ChronicleLibrary.canMapPages());
+        assertFalse(ChronicleLibrary.canMapPages(UnsafeApi.pageSize() / 2));
     }
 
     @Test
