@@ -46,7 +46,7 @@ final class AddressLookup {
 
     /** Looks the name up once more, when its turn comes: nothing is heard from the address that is known. */
     void again(long nowNs) {
-        if (!wanted && !endpoint.isNumeric()) {
+        if (!wanted && !Endpoints.isNumeric(endpoint)) {
             wanted = true;
             if (nowNs - nextAtNs >= LONGEST_PAUSE_NS) { // all was well for long
                 pauseNs = FIRST_PAUSE_NS;
@@ -76,7 +76,7 @@ final class AddressLookup {
         if (underWay) {
             return Optional.ofNullable(answer.getAndSet(null)).flatMap(given -> take(given, nowNs));
         }
-        if (endpoint.isNumeric()) {
+        if (Endpoints.isNumeric(endpoint)) {
             return take(new Answer(ask(endpoint, names)), nowNs);
         }
         if (nowNs - nextAtNs >= 0) {

@@ -57,12 +57,13 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         require(mtu >= LEAST_MTU && mtu <= GREATEST_MTU, "mtu: 576 to 65535 bytes, not " + mtu);
         requireTwoPorts("bind", bind);
         advertised.ifPresent(AeronConfig::requireReachable);
-        final Set<Endpoint> taken = new HashSet<>(Set.of(bind, bind.forSnapshots()));
+        final Set<Endpoint> taken = new HashSet<>(Set.of(bind, Endpoints.forSnapshots(bind)));
         for (Map.Entry<Integer, Endpoint> peer : peers.entrySet()) {
             final Endpoint first = peer.getValue();
             requireTwoPorts("peers", first);
-            require(taken.add(first) && taken.add(first.forSnapshots()), "peers: node " + peer.getKey() + " is at "
-                + first + ", and another node has that port or the next one already; each node takes two");
+            require(taken.add(first) && taken.add(Endpoints.forSnapshots(first)),
+                "peers: node " + peer.getKey() + " is at "
+                    + first + ", and another node has that port or the next one already; each node takes two");
         }
     }
 
@@ -103,7 +104,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             throw new IllegalArgumentException("members: node " + nodeId + " is not among " + members.keySet());
         }
         final Builder builder = new Builder(clusterId, nodeId, peers, dataDirectory, own, defaultDirectoryBase());
-        return own.isWildcard() ? builder : builder.advertised(own);
+        return Endpoints.isWildcard(own) ? builder : builder.advertised(own);
     }
 
     /** Returns a builder that holds this configuration. */
@@ -151,7 +152,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
 
     private static void requireReachable(Endpoint advertised) {
         requireTwoPorts("advertised", advertised);
-        require(!advertised.isWildcard(), "advertised: peers cannot reach a node at " + advertised
+        require(!Endpoints.isWildcard(advertised), "advertised: peers cannot reach a node at " + advertised
             + ", give an address of this host");
     }
 

@@ -31,9 +31,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class AeronTransport implements Transport {
-    static final int CONTROL_STREAM_ID = 1001;
-    static final int APPEND_STREAM_ID = 1002;
-    static final int SNAPSHOT_STREAM_ID = 1003;
     private static final long OPEN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     /** After this long without a snapshot frame, and twice that at most, a peer's publication for them is given up. */
     static final long IDLE_NS = TimeUnit.SECONDS.toNanos(5);
@@ -96,7 +93,8 @@ public final class AeronTransport implements Transport {
         unreachable.ifPresent(tuning.threads()::warn);
         toldUnreachable = unreachable.isPresent();
         final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, SocketBuffers.WANTED);
-        SocketBuffers.granted(config.bind().forSnapshots(), forSnapshots(bound), SocketBuffers.WANTED);
+        SocketBuffers.granted(Endpoints.forSnapshots(config.bind()), Endpoints.forSnapshots(bound),
+            SocketBuffers.WANTED);
         gates = new Gates(config.clusterKey(),
             new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers), tuning.threads()::warn);
         gates.exposure(bound).ifPresent(tuning.threads()::warn);
@@ -104,14 +102,14 @@ public final class AeronTransport implements Transport {
         plan = directory.plan();
         shortestDatagram = plan.controlMtu();
         description = directory.description();
-        aeron = EmbeddedAeron.launch(config.faults(), gates, directory, tuning);
+        aeron = EmbeddedAeron.launch(config.faults().map(faults -> faults::losesNext), gates, directory, tuning);
         try {
             final Aeron client = aeron.client();
             clock = client.context().nanoClock();
-            final String own = channel(bound);
-            control = new Inbound(aeron, own, CONTROL_STREAM_ID, counters);
-            append = new Inbound(aeron, own, APPEND_STREAM_ID, counters);
-            snapshot = new Inbound(aeron, channel(forSnapshots(bound)), SNAPSHOT_STREAM_ID, counters);
+            final String own = Endpoints.channel(bound);
+            control = new Inbound(aeron, own, Streams.CONTROL, counters);
+            append = new Inbound(aeron, own, Streams.APPEND, counters);
+            snapshot = new Inbound(aeron, Endpoints.channel(Endpoints.forSnapshots(bound)), Streams.SNAPSHOT, counters);
             final long nowNs = clock.nanoTime();
             nextRestNs = nowNs;
             nextLookNs = nowNs;
@@ -317,7 +315,7 @@ public final class AeronTransport implements Transport {
 
     /** A peer is there from now on; returns the sizes for what is sent to it. */
     private BufferPlan route(int id, InetSocketAddress address) {
-        config.faults().ifPresent(rates -> rates.locate(id, List.of(address, forSnapshots(address))));
+        config.faults().ifPresent(rates -> rates.locate(id, List.of(address, Endpoints.forSnapshots(address))));
         if (!toldUnreachable) {
             final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, List.of(address))
                 .or(() -> advertised.flatMap(own -> OwnAddress.secondAddress(own, address)));
@@ -390,7 +388,7 @@ public final class AeronTransport implements Transport {
         while (!open) {
             aeron.invoke(false);
             open = isBound(config.bind(), control) && isBound(config.bind(), append)
-                && isBound(config.bind().forSnapshots(), snapshot);
+                && isBound(Endpoints.forSnapshots(config.bind()), snapshot);
             try {
                 for (Peer peer : peersInOrder) {
                     peer.open(clock.nanoTime());
@@ -412,14 +410,6 @@ public final class AeronTransport implements Transport {
         } catch (RegistrationException e) {
             throw SocketBuffers.notBound(port, e);
         }
-    }
-
-    static InetSocketAddress forSnapshots(InetSocketAddress address) {
-        return new InetSocketAddress(address.getAddress(), address.getPort() + 1);
-    }
-
-    static String channel(InetSocketAddress address) {
-        return "aeron:udp?endpoint=" + new Endpoint(address.getAddress().getHostAddress(), address.getPort());
     }
 
     private static void requireAccessToMemory() {

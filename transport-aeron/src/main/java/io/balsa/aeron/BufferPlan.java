@@ -80,21 +80,22 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
     }
 
     static BufferPlan of(Profile profile, int peers, SocketBuffers granted, boolean loopback) {
-        int term = profile.maxAppendTerm;
-        while (term > profile.minAppendTerm && total(profile, peers + NEWCOMERS, term) > profile.budget) {
+        final ProfileSizes sizes = ProfileSizes.of(profile);
+        int term = sizes.maxAppendTerm();
+        while (term > sizes.minAppendTerm() && total(sizes, peers + NEWCOMERS, term) > sizes.budget()) {
             term >>= 1;
         }
-        final int wanted = loopback ? profile.socketBuffer : SocketBuffers.WANTED;
+        final int wanted = loopback ? sizes.socketBuffer() : SocketBuffers.WANTED;
         final SocketBuffers sockets =
             new SocketBuffers(Math.min(granted.receive(), wanted), Math.min(granted.send(), wanted));
         final int window = Math.min(sockets.receive() / 2, term / 2);
-        final int wholeFrame = Math.min(profile.maxAppendFrame + DATA_HEADER, term / 8);
+        final int wholeFrame = Math.min(sizes.maxAppendFrame() + DATA_HEADER, term / 8);
         final boolean large = loopback && window >= 2 * wholeFrame && sockets.send() >= wholeFrame;
-        final int snapshotWindow = Math.min(sockets.receive() / 2, profile.snapshotTerm / 2);
+        final int snapshotWindow = Math.min(sockets.receive() / 2, sizes.snapshotTerm() / 2);
         return new BufferPlan(profile, term, window, snapshotWindow, sockets,
             large ? CONTROL_MTU_ON_LOOPBACK : MTU_OFF_HOST, large ? wholeFrame : MTU_OFF_HOST,
-            large ? profile.snapshotTerm / 8 : MTU_OFF_HOST, loopback, total(profile, peers, term),
-            total(profile, peers + NEWCOMERS, term));
+            large ? sizes.snapshotTerm() / 8 : MTU_OFF_HOST, loopback, total(sizes, peers, term),
+            total(sizes, peers + NEWCOMERS, term));
     }
 
     /** Returns the same with datagrams that reach another host in IP packets of at most this length. */
@@ -123,7 +124,7 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
      * @param isAsked whether the profile was configured, and so its budget holds
      */
     long growthLimit(boolean isAsked, long free, long memory) {
-        final long allowed = isAsked ? profile.budget : memory / SHARE_ONCE_GROWN;
+        final long allowed = isAsked ? ProfileSizes.of(profile).budget() : memory / SHARE_ONCE_GROWN;
         return Math.min(allowed, free) - (grown - total);
     }
 
@@ -136,26 +137,26 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
     }
 
     Channel snapshotChannel(InetSocketAddress to) {
-        return new Channel(to, profile.snapshotTerm, loopback ? snapshotWindow : UNSENT_OFF_HOST, snapshotMtu);
+        return new Channel(to, snapshotTerm(), loopback ? snapshotWindow : UNSENT_OFF_HOST, snapshotMtu);
     }
 
     int maxAppendFrame() {
-        return profile.maxAppendFrame;
+        return ProfileSizes.of(profile).maxAppendFrame();
     }
 
     /** As long as the term allows, and shorter than an append frame: control frames wait for one at most. */
     int maxSnapshotFrame() {
-        return profile.snapshotTerm / 8 - DATA_HEADER;
+        return snapshotTerm() / 8 - DATA_HEADER;
     }
 
     int snapshotTerm() {
-        return profile.snapshotTerm;
+        return ProfileSizes.of(profile).snapshotTerm();
     }
 
     /** One line for an operator, without the directory. */
     String describe() {
         return profile + " profile: " + mebibytes(total) + " of buffers, append terms " + (appendTerm >> 10)
-            + " KiB, window " + (receiverWindow >> 10) + " KiB, snapshot terms " + (profile.snapshotTerm >> 10)
+            + " KiB, window " + (receiverWindow >> 10) + " KiB, snapshot terms " + (snapshotTerm() >> 10)
             + " KiB, window " + (snapshotWindow >> 10) + " KiB, SO_RCVBUF " + (sockets.receive() >> 10)
             + " KiB, datagrams up to " + appendMtu + " B" + (loopback ? " (loopback)" : "");
     }
@@ -165,8 +166,8 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
         return tenths / 10 + "." + tenths % 10 + " MiB";
     }
 
-    private static long total(Profile profile, int peers, int appendTerm) {
-        return DRIVER_FILES + 2L * peers * (log(CONTROL_TERM) + log(appendTerm) + log(profile.snapshotTerm));
+    private static long total(ProfileSizes sizes, int peers, int appendTerm) {
+        return DRIVER_FILES + 2L * peers * (log(CONTROL_TERM) + log(appendTerm) + log(sizes.snapshotTerm()));
     }
 
     static long log(int term) {

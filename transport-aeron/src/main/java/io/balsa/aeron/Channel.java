@@ -21,7 +21,7 @@ record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
     }
 
     private String uri(int termLength) {
-        return AeronTransport.channel(address) + "|term-length=" + termLength + "|pub-wnd="
+        return Endpoints.channel(address) + "|term-length=" + termLength + "|pub-wnd="
             + publicationWindow(termLength) + "|mtu=" + mtu;
     }
 

@@ -1,16 +1,10 @@
 package io.balsa.aeron;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 
-import io.balsa.aeron.internal.Hmac;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ClientKey {
-    private static final int FINGERPRINT_BYTES = 4;
-    /** Keeps the streams of keys apart from the fixed ones. */
-    private static final int FIRST_STREAM = 1 << 30;
-
-    private final byte[] bytes;
+    private final ClientSecret secret;
 
     private ClientKey(byte[] bytes) {
-        this.bytes = bytes;
+        secret = new ClientSecret(bytes);
     }
 
     /** Returns a new random key. */
@@ -78,40 +68,25 @@ public final class ClientKey {
 
     /** Returns the secret as text, for {@link #parse} or a line of {@link ClientKeys}. */
     public String text() {
-        return Base64.getEncoder().encodeToString(bytes);
+        return secret.text();
     }
 
-    /** Returns a public name of this key, such as {@code 5f0c9a1e}. */
-    String fingerprint() {
-        return HexFormat.of().formatHex(derive("balsa client fingerprint"), 0, FINGERPRINT_BYTES);
-    }
-
-    /** Returns the id of the only Aeron stream that holders of this key may use, in both directions. */
-    int stream() {
-        return FIRST_STREAM | ByteBuffer.wrap(derive("balsa client stream 1")).getInt() >>> 2;
-    }
-
-    /** Returns the secret of the seal. Its label differs from all of a {@link ClusterKey}. */
-    byte[] sealSecret() {
-        return derive("balsa client seal 1");
-    }
-
-    private byte[] derive(String label) {
-        return new Hmac(bytes).derive(label.getBytes(UTF_8));
+    ClientSecret secret() {
+        return secret;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ClientKey that && MessageDigest.isEqual(bytes, that.bytes);
+        return other instanceof ClientKey that && secret.equals(that.secret);
     }
 
     @Override
     public int hashCode() {
-        return fingerprint().hashCode();
+        return secret.hashCode();
     }
 
     @Override
     public String toString() {
-        return "ClientKey[" + fingerprint() + "]";
+        return "ClientKey[" + secret.fingerprint() + "]";
     }
 }

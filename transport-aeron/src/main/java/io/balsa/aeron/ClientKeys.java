@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 import io.balsa.aeron.ClientGrant.Right;
@@ -36,10 +37,10 @@ public final class ClientKeys {
     private static final Pattern COMMENT = Pattern.compile("#.*|\\uFEFF");
     private static final Pattern SPACE = Pattern.compile("\\h+");
 
-    private final Map<ClientKey, ClientGrant> grants;
+    private final Map<ClientSecret, ClientGrant> grants;
     private final Optional<Path> file;
 
-    private ClientKeys(Map<ClientKey, ClientGrant> grants, Optional<Path> file) {
+    private ClientKeys(Map<ClientSecret, ClientGrant> grants, Optional<Path> file) {
         this.grants = Collections.unmodifiableMap(grants);
         this.file = file;
     }
@@ -64,17 +65,18 @@ public final class ClientKeys {
         return new ClientKeys(grants(KeyFile.CLIENTS.read(file), KeyFile.CLIENTS.name(file)), Optional.of(file));
     }
 
-    Map<ClientKey, ClientGrant> grants() {
+    Map<ClientSecret, ClientGrant> grants() {
         return grants;
     }
 
-    Optional<Path> file() {
-        return file;
+    /** Returns these keys for a port, which then follows their file. */
+    KeyWatch watch(Consumer<String> operator) {
+        return new KeyWatch(grants, file, path -> read(path).grants, operator);
     }
 
     /** Messages quote no word of a wrong line, since a secret may stand in any column. */
-    private static Map<ClientKey, ClientGrant> grants(String text, String source) {
-        final Map<ClientKey, ClientGrant> grants = new LinkedHashMap<>();
+    private static Map<ClientSecret, ClientGrant> grants(String text, String source) {
+        final Map<ClientSecret, ClientGrant> grants = new LinkedHashMap<>();
         final Map<String, Integer> lineOfName = new HashMap<>();
         final Map<Integer, Integer> lineOfStream = new HashMap<>();
         final List<String> lines = text.lines().toList();
@@ -86,7 +88,7 @@ public final class ClientKeys {
             }
             final String where = source + ", line " + number;
             final ClientGrant grant = grant(words, where);
-            final ClientKey key = ClientKey.parse(words.get(1), where + ": the second word");
+            final ClientSecret key = ClientKey.parse(words.get(1), where + ": the second word").secret();
             requireNew(lineOfName.put(grant.name(), number), where + ": the name");
             requireNew(lineOfStream.put(key.stream(), number), where + ": the key, or the id derived from it,");
             grants.put(key, grant);

@@ -16,7 +16,7 @@ record ClientRoom(Path place, long mostBytes, long keptFree, LongSupplier freeBy
     /** Leaves half of what is free now, and at most what a member with the larger profile takes. */
     static ClientRoom of(Path place, long mostBytes, LongSupplier freeBytes) {
         final long free = freeBytes.getAsLong();
-        return new ClientRoom(place, mostBytes, Math.min(free / 2, Profile.BULK.budget), freeBytes);
+        return new ClientRoom(place, mostBytes, Math.min(free / 2, ProfileSizes.BULK.budget()), freeBytes);
     }
 
     /** Returns the bytes that are left within the bound, when the clients have taken so many. */

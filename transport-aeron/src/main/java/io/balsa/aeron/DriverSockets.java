@@ -7,6 +7,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.protocol.SetupFlyweight;
@@ -20,20 +21,25 @@ final class DriverSockets {
     final SocketBell bell;
     final Gates gates;
     final Flows flows;
-    private final Optional<LinkFaults> faults;
-    /** The checks whose peer does not answer; mostly none. */
-    final List<PortCheck> watching = new ArrayList<>();
+    private final Optional<Predicate<InetSocketAddress>> faults;
+    /** One for each peer that does not answer; mostly none. */
+    final List<Watcher> watching = new ArrayList<>();
     private Optional<ConnectionCap> cap = Optional.empty();
     private long batch;
     private boolean trustsBell;
     private boolean hasMore;
 
+    /** Learns of each datagram at a listening port, before its seal is checked. */
+    interface Watcher {
+        void onDatagram(InetSocketAddress source);
+    }
+
     /**
      * Describes the sockets of one driver.
      *
-     * @param faults datagrams that are lost on purpose, for tests
+     * @param faults says whether the next datagram to an address is lost on purpose, for tests
      */
-    DriverSockets(SocketBell bell, Gates gates, Flows flows, Optional<LinkFaults> faults) {
+    DriverSockets(SocketBell bell, Gates gates, Flows flows, Optional<Predicate<InetSocketAddress>> faults) {
         this.bell = bell;
         this.gates = gates;
         this.flows = flows;
@@ -90,7 +96,7 @@ final class DriverSockets {
     }
 
     boolean losesNext(InetSocketAddress to) {
-        return faults.isPresent() && faults.get().losesNext(to);
+        return faults.isPresent() && faults.get().test(to);
     }
 
     void onDatagram(InetSocketAddress source) {

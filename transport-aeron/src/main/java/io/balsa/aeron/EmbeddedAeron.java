@@ -4,8 +4,10 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.aeron.Aeron;
 import io.aeron.Image;
@@ -38,10 +40,6 @@ final class EmbeddedAeron implements AutoCloseable {
     private static final int MAX_TURNS = 16;
     /** The same between hosts, where datagrams are short. */
     private static final int MAX_TURNS_BETWEEN_HOSTS = 64;
-    /** A publication is connected for this long after a status message. */
-    static final long CONNECTION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
-    /** A receiver drops a connection after this long without a datagram. */
-    static final long IMAGE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** Driver and client judge each other's life by an epoch clock. This one follows no step of the wall clock. */
     private static final EpochClock STEADY_CLOCK = steadyClock(System.currentTimeMillis(), System.nanoTime());
@@ -67,12 +65,14 @@ final class EmbeddedAeron implements AutoCloseable {
         clientInvoker = client.conductorAgentInvoker();
     }
 
-    static EmbeddedAeron launch(Optional<LinkFaults> faults, Gates gates, BufferDirectory directory, Tuning tuning) {
+    static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates, BufferDirectory directory,
+                                Tuning tuning) {
         return launch(faults, gates, directory, tuning, false);
     }
 
     /** Starts a driver, which is a {@link SparseDriver} if it has few connections. */
-    static EmbeddedAeron launch(Optional<LinkFaults> faults, Gates gates, BufferDirectory directory, Tuning tuning,
+    static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates, BufferDirectory directory,
+                                Tuning tuning,
                                 boolean isSparse) {
         final TransportThreads threads = tuning.threads();
         final Errors errors = new Errors(new Shortage(directory.path(), threads::warn),
@@ -222,8 +222,8 @@ final class EmbeddedAeron implements AutoCloseable {
             .spiesSimulateConnection(false)
             // Detecting failures is Raft's part. These only clean up after a peer, and bound how old a frame can be
             // that was buffered for a dead one; shorter, and a busy machine loses connections for nothing.
-            .publicationConnectionTimeoutNs(CONNECTION_TIMEOUT_NS)
-            .imageLivenessTimeoutNs(IMAGE_TIMEOUT_NS)
+            .publicationConnectionTimeoutNs(Timeouts.CONNECTION_NS)
+            .imageLivenessTimeoutNs(Timeouts.IMAGE_NS)
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(100))
             .untetheredWindowLimitTimeoutNs(TimeUnit.SECONDS.toNanos(1))
             .untetheredRestingTimeoutNs(TimeUnit.SECONDS.toNanos(1))
@@ -294,7 +294,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
         /** How long a link keeps messages that their receiver does not take. */
         default long giveUpNs() {
-            return LinkPeer.GIVE_UP_NS;
+            return Timeouts.GIVE_UP_NS;
         }
 
         /** Runs the allocation of a long log. */

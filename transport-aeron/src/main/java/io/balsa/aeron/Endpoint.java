@@ -12,10 +12,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Endpoint(String host, int port) {
-    private static final String BYTE = "(25[0-5]|2[0-4]\\d|1\\d\\d|\\d?\\d)";
-    /** What {@link java.net.InetAddress} asks no name server for. */
-    private static final Pattern NUMERIC =
-        Pattern.compile(BYTE + "(\\." + BYTE + "){3}|[0-9a-fA-F:][^:]*:.*");
     /** A port, a separator, and more. */
     private static final Pattern LIST = Pattern.compile(":\\d+[,;\\s].*:");
 
@@ -53,21 +49,6 @@ public record Endpoint(String host, int port) {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("address: host:port with a numeric port, not '" + text + "'", e);
         }
-    }
-
-    /** Whether the host is an address, and so never leads to another one. */
-    boolean isNumeric() {
-        return NUMERIC.matcher(host).matches();
-    }
-
-    /** Whether it stands for every address of a host, and so is the address of none. */
-    boolean isWildcard() {
-        return host.equals("0.0.0.0") || host.equals("::");
-    }
-
-    /** The port after this one, where snapshots are received. */
-    Endpoint forSnapshots() {
-        return new Endpoint(host, port + 1);
     }
 
     @Override

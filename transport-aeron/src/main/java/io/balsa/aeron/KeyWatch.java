@@ -5,36 +5,41 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/** Rereads the file of a port's {@link ClientKeys}, on a thread of its own: the link must not wait for a disk. */
+/** Rereads the file of a port's client keys, on a thread of its own: the link must not wait for a disk. */
 final class KeyWatch {
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
     private final Optional<Path> file;
+    private final Function<Path, Map<ClientSecret, ClientGrant>> reader;
     private final Consumer<String> operator;
-    private volatile Map<ClientKey, ClientGrant> current;
+    private volatile Map<ClientSecret, ClientGrant> current;
     private volatile boolean isStopped;
     private Reading last;
     private Reading handled;
 
     private sealed interface Reading {}
 
-    private record Found(Map<ClientKey, ClientGrant> grants) implements Reading {
+    private record Found(Map<ClientSecret, ClientGrant> grants) implements Reading {
     }
 
     private record Failed(String why) implements Reading {
     }
 
-    KeyWatch(ClientKeys keys, Consumer<String> operator) {
+    /** Begins with {@code grants}. The reader refuses a wrong file with an {@link IllegalArgumentException}. */
+    KeyWatch(Map<ClientSecret, ClientGrant> grants, Optional<Path> file,
+             Function<Path, Map<ClientSecret, ClientGrant>> reader, Consumer<String> operator) {
+        this.file = file;
+        this.reader = reader;
         this.operator = operator;
-        file = keys.file();
-        current = keys.grants();
+        current = grants;
         last = new Found(current);
         handled = last;
     }
 
     /** Returns the keys in force; the same object until they change. Any thread. */
-    Map<ClientKey, ClientGrant> current() {
+    Map<ClientSecret, ClientGrant> current() {
         return current;
     }
 
@@ -76,7 +81,7 @@ final class KeyWatch {
 
     private Reading read() {
         try {
-            return new Found(ClientKeys.read(file.orElseThrow()).grants());
+            return new Found(reader.apply(file.orElseThrow()));
         } catch (IllegalArgumentException e) {
             return new Failed(e.getMessage());
         }

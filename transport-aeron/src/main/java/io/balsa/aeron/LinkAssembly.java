@@ -44,7 +44,7 @@ final class LinkAssembly {
             begun = true;
             length = 0;
         }
-        if (!begun || length + partLength > RequestLink.MAX_MESSAGE) {
+        if (!begun || length + partLength > LinkLimits.MAX_MESSAGE) {
             drop(); // the rest of a message whose beginning was dropped, or of one that is none of ours
             return Optional.empty();
         }

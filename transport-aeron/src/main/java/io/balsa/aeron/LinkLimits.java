@@ -13,12 +13,14 @@ import java.util.function.LongSupplier;
  * @param bufferBytes  what the files of all connections may take
  */
 record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll, long bufferBytes) {
+    static final int MAX_MESSAGE = 4 << 20;
+    static final long DEFAULT_BUFFER_BYTES = 256 << 20;
     /** For the processes of one cluster, which trust each other. */
     static final LinkLimits NONE = new LinkLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-    static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * RequestLink.MAX_MESSAGE, 64 << 20);
+    static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * MAX_MESSAGE, 64 << 20);
 
     LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
-        this(connections, assuredBytes, bytesOfOne, bytesOfAll, RequestLink.DEFAULT_BUFFER_BYTES);
+        this(connections, assuredBytes, bytesOfOne, bytesOfAll, DEFAULT_BUFFER_BYTES);
     }
 
     LinkLimits withBufferBytes(long bytes) {

@@ -1,15 +1,12 @@
 package io.balsa.aeron;
 
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** What goes to one other end of {@link RequestLink}: parts wait here until they are taken. Loop thread only. */
 final class LinkPeer {
-    /** After this long the asker has asked again. */
-    static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);
     /** A frame goes whole into one message of Aeron's. */
     private static final int PART = BufferPlan.MAX_CONTROL_FRAME - LinkFrame.HEADER;
     /** What a waiting part takes on the heap beside its payload. */

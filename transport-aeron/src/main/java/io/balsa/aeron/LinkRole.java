@@ -10,25 +10,22 @@ import io.balsa.aeron.internal.seal.PortName;
  *
  * @param stream carries the link's questions; a port with keys answers on the streams of those keys
  */
-record LinkRole(Gates gates, int stream, Optional<ClientKeys> keys, LinkLimits limits, ClientHandler handler) {
-    /** Differs from the stream of a cluster's links, so that the two kinds never mistake each other's messages. */
-    private static final int KEYLESS_CLIENTS = 1102;
-
+record LinkRole(Gates gates, int stream, Optional<KeyWatch> keys, LinkLimits limits, ClientHandler handler) {
     static LinkRole inCluster(Optional<ClusterKey> key, RequestHandler handler) {
         return new LinkRole(new Gates(key, PortName.Directory.OF_LINKS, TransportThreads.UNNAMED::warn),
-            RequestLink.STREAM_ID, Optional.empty(), LinkLimits.NONE,
+            Streams.LINK, Optional.empty(), LinkLimits.NONE,
             (grant, request, reply) -> handler.onRequest(request, reply));
     }
 
-    static LinkRole port(Optional<ClientKeys> keys, LinkLimits limits, ClientHandler handler) {
+    static LinkRole port(Optional<KeyWatch> keys, LinkLimits limits, ClientHandler handler) {
         return new LinkRole(gates(keys.map(list -> "a list of client keys"), PortName.Directory.OF_CLIENT_PORTS),
-            KEYLESS_CLIENTS, keys, limits, handler);
+            Streams.KEYLESS_CLIENTS, keys, limits, handler);
     }
 
-    static LinkRole client(Optional<ClientKey> key) {
-        final Gates gates = gates(key.map(ClientKey::fingerprint), PortName.Directory.OF_CLIENTS);
+    static LinkRole client(Optional<ClientSecret> key) {
+        final Gates gates = gates(key.map(ClientSecret::fingerprint), PortName.Directory.OF_CLIENTS);
         key.ifPresent(own -> gates.admit(own.stream(), own.sealSecret()));
-        return new LinkRole(gates, key.map(ClientKey::stream).orElse(KEYLESS_CLIENTS), Optional.empty(),
+        return new LinkRole(gates, key.map(ClientSecret::stream).orElse(Streams.KEYLESS_CLIENTS), Optional.empty(),
             LinkLimits.NONE, (grant, request, reply) -> {});
     }
 
@@ -37,7 +34,7 @@ record LinkRole(Gates gates, int stream, Optional<ClientKeys> keys, LinkLimits l
     }
 
     boolean isClient() {
-        return !isPort() && stream != RequestLink.STREAM_ID;
+        return !isPort() && stream != Streams.LINK;
     }
 
     boolean isPort() {

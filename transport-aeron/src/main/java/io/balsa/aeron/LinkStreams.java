@@ -21,7 +21,7 @@ final class LinkStreams {
     /** Keeps the socket open, also at a port that has no key at the moment and admits nothing to this stream. */
     private final LinkStream own;
     private final List<LinkStream> all = new ArrayList<>();
-    private final Map<ClientKey, LinkStream> ofKeys = new HashMap<>();
+    private final Map<ClientSecret, LinkStream> ofKeys = new HashMap<>();
 
     LinkStreams(EmbeddedAeron aeron, InetSocketAddress bind, int stream, LinkStream.Listener listener) {
         this.aeron = aeron;
@@ -58,8 +58,8 @@ final class LinkStreams {
     }
 
     /** Puts these keys in force. Holders of a key that stays keep their sessions, also when its rights change. */
-    void admitOnly(Map<ClientKey, ClientGrant> grants) {
-        for (final ClientKey key : List.copyOf(ofKeys.keySet())) {
+    void admitOnly(Map<ClientSecret, ClientGrant> grants) {
+        for (final ClientSecret key : List.copyOf(ofKeys.keySet())) {
             if (!grants.containsKey(key)) {
                 aeron.sockets().gates.revoke(key.stream());
                 final LinkStream removed = ofKeys.remove(key);

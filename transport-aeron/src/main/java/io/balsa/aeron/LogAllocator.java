@@ -17,7 +17,7 @@ import io.aeron.logbuffer.LogBufferDescriptor;
  */
 final class LogAllocator {
     /** No profile begins with longer terms. */
-    private static final int LONGEST_ON_LOOP = Profile.BULK.maxAppendTerm;
+    private static final int LONGEST_ON_LOOP = ProfileSizes.BULK.maxAppendTerm();
 
     private final BufferDirectory directory;
     private final Executor offLoop;

@@ -138,7 +138,7 @@ final class LossRepair {
 
     /** Leaves out what measures a stopped process or the drift between two clocks. */
     private void sample(long ageNs, long heldNs, long nowNs) {
-        if (ageNs < EmbeddedAeron.CONNECTION_TIMEOUT_NS && heldNs < LONGEST_PAUSE_NS) {
+        if (ageNs < Timeouts.CONNECTION_NS && heldNs < LONGEST_PAUSE_NS) {
             roundTrip.onSample(ageNs - heldNs, nowNs);
         }
     }

@@ -16,8 +16,6 @@ import org.agrona.DirectBuffer;
 final class Outbound {
     /** Between attempts to make a publication. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Longer than a living peer takes to answer a new publication, on a busy machine too. */
-    static final long UNANSWERED_NS = TimeUnit.SECONDS.toNanos(5);
     /** ADMIN_ACTION means that a term has just been rotated: the same offer works at once. */
     private static final int RETRIES = 3;
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
@@ -90,8 +88,8 @@ final class Outbound {
     }
 
     /**
-     * Gives up a publication that nobody has answered for {@link #UNANSWERED_NS}; called now and then. A receiver that
-     * had no memory for a new session passes over that session for ever, and takes the next one.
+     * Gives up a publication that stays unanswered for {@link Timeouts#UNANSWERED_NS}; called now and then. A receiver
+     * that had no memory for a new session passes over that session for ever, and takes the next one.
      *
      * @param mayRenew false where the peer may be down, and a new publication would be made for nobody
      */
@@ -100,7 +98,7 @@ final class Outbound {
             unansweredSinceNs = ANSWERED;
         } else if (unansweredSinceNs == ANSWERED) {
             unansweredSinceNs = nowNs;
-        } else if (mayRenew && nowNs - unansweredSinceNs >= UNANSWERED_NS) {
+        } else if (mayRenew && nowNs - unansweredSinceNs >= Timeouts.UNANSWERED_NS) {
             reopen();
         }
     }

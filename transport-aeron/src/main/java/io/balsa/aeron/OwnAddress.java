@@ -30,7 +30,7 @@ final class OwnAddress {
         final InetAddress own = bound.getAddress();
         return peers.stream().filter(peer -> own.isLoopbackAddress() && !reaches(peer.getAddress(), own)).findFirst()
             .map(peer -> "listening for peers on " + text(bound)
-                + (bind.isNumeric() ? "" : ", which is what " + bind.host() + " means on this machine")
+                + (Endpoints.isNumeric(bind) ? "" : ", which is what " + bind.host() + " means on this machine")
                 + ": a peer at " + text(peer) + " cannot reach that. Give an address that the peers reach, or "
                 + "set AeronConfig.bind to 0.0.0.0");
     }
@@ -43,7 +43,7 @@ final class OwnAddress {
      */
     static String of(AeronConfig config, Collection<InetSocketAddress> peers) {
         final Endpoint own = config.advertised().orElse(config.bind());
-        return own.isWildcard()
+        return Endpoints.isWildcard(own)
             ? peers.stream().flatMap(peer -> towards(peer).stream()).findFirst()
                 .map(address -> new Endpoint(address.getHostAddress(), own.port()).toString()).orElse("")
             : own.toString();

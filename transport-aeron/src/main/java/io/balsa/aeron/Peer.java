@@ -36,9 +36,9 @@ final class Peer {
         this.names = names;
         this.route = route;
         sockets = aeron.sockets();
-        control = new Outbound(aeron, AeronTransport.CONTROL_STREAM_ID, false, counters);
-        append = new Outbound(aeron, AeronTransport.APPEND_STREAM_ID, false, counters);
-        snapshot = new Outbound(aeron, AeronTransport.SNAPSHOT_STREAM_ID, true, counters);
+        control = new Outbound(aeron, Streams.CONTROL, false, counters);
+        append = new Outbound(aeron, Streams.APPEND, false, counters);
+        snapshot = new Outbound(aeron, Streams.SNAPSHOT, true, counters);
         lookup = new AddressLookup(endpoint, names, known, nowNs);
         known.ifPresent(there -> locatedAt(there, nowNs));
     }
@@ -139,7 +139,7 @@ final class Peer {
         final BufferPlan plan = route.to(id, there);
         control.channel(plan.controlChannel(there), nowNs);
         append.channel(plan.appendChannel(there), nowNs);
-        snapshot.channel(plan.snapshotChannel(AeronTransport.forSnapshots(there)), nowNs);
+        snapshot.channel(plan.snapshotChannel(Endpoints.forSnapshots(there)), nowNs);
         ports.ifPresent(PortCheck::close);
         ports = plan.loopback() ? Optional.empty() : Optional.of(new PortCheck(name(), there, sockets));
     }

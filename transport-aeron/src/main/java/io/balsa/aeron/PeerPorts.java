@@ -20,7 +20,7 @@ record PeerPorts(long clusterId, int nodeId, int firstPort, Map<Integer, Peer> p
     @Override
     public boolean uses(InetSocketAddress address) {
         return peers.values().stream().flatMap(peer -> peer.address().stream())
-            .anyMatch(first -> first.equals(address) || AeronTransport.forSnapshots(first).equals(address));
+            .anyMatch(first -> first.equals(address) || Endpoints.forSnapshots(first).equals(address));
     }
 
     @Override
@@ -29,7 +29,7 @@ record PeerPorts(long clusterId, int nodeId, int firstPort, Map<Integer, Peer> p
         return name.clusterId() == clusterId && peer != null && switch (name.lane()) {
             case PortName.RAFT -> peer.address().filter(address::equals).isPresent();
             case PortName.SNAPSHOTS ->
-                peer.address().map(AeronTransport::forSnapshots).filter(address::equals).isPresent();
+                peer.address().map(Endpoints::forSnapshots).filter(address::equals).isPresent();
             default -> false;
         };
     }

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
  * Logs which port of a peer on another host does not answer, with the likely cause. A peer that has answered and then
  * falls wholly silent is left to the engine, which logs its loss.
  */
-final class PortCheck {
+final class PortCheck implements DriverSockets.Watcher {
     private final String peer;
     private final InetSocketAddress address;
     private final DriverSockets sockets;
@@ -49,8 +49,8 @@ final class PortCheck {
         }
     }
 
-    /** Notes a datagram at a listening port, before its seal is checked. */
-    void onDatagram(InetSocketAddress source) {
+    @Override
+    public void onDatagram(InetSocketAddress source) {
         hasSent |= source.getAddress().equals(address.getAddress());
     }
 

@@ -41,13 +41,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RequestLink implements AutoCloseable {
     /** The longest question or answer in bytes. */
-    public static final int MAX_MESSAGE = 4 << 20;
+    public static final int MAX_MESSAGE = LinkLimits.MAX_MESSAGE;
     /** Within {@link #open}: any free port. */
     public static final int ANY_PORT = 0;
     /** The bytes that the buffers of all clients may take at a port, unless it is given another bound. */
-    public static final long DEFAULT_BUFFER_BYTES = 256 << 20;
+    public static final long DEFAULT_BUFFER_BYTES = LinkLimits.DEFAULT_BUFFER_BYTES;
 
-    static final int STREAM_ID = 1101;
     /** Between two attempts at what a peer has not taken. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** How long the media driver may be left alone. */
@@ -73,7 +72,7 @@ public final class RequestLink implements AutoCloseable {
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
-    private Map<ClientKey, ClientGrant> admitted = Map.of();
+    private Map<ClientSecret, ClientGrant> admitted = Map.of();
     private long nextId = new SecureRandom().nextLong() >>> 1;
     /** When the questions are next looked through: at the first deadline, and now and then for cancelled ones. */
     private long sweepNs = System.nanoTime();
@@ -98,7 +97,7 @@ public final class RequestLink implements AutoCloseable {
         }
         streams = new LinkStreams(aeron, own, role.stream(), new Arrivals());
         address = streams.awaitSocket();
-        keys = role.keys().map(list -> new KeyWatch(list, TransportThreads.UNNAMED::warn));
+        keys = role.keys();
         role.gates().exposure(new InetSocketAddress(own.getAddress(), address.port()))
             .ifPresent(line -> GuardedLogger.of(RequestLink.class).log(System.Logger.Level.WARNING, line));
         thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port()).unstarted(this::run);
@@ -157,7 +156,8 @@ public final class RequestLink implements AutoCloseable {
     public static RequestLink openForClients(String host, int port, Path base, long maxBufferBytes,
                                              Optional<ClientKeys> keys, ClientHandler handler) {
         final LinkLimits limits = LinkLimits.OF_CLIENTS.withBufferBytes(maxBufferBytes);
-        return open(host, port, base, LinkRole.port(keys, limits, handler), InetAddress::getByName,
+        final Optional<KeyWatch> watch = keys.map(list -> list.watch(TransportThreads.UNNAMED::warn));
+        return open(host, port, base, LinkRole.port(watch, limits, handler), InetAddress::getByName,
             EmbeddedAeron.Tuning.NONE);
     }
 
@@ -172,7 +172,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key, EmbeddedAeron.Tuning tuning) {
-        final RequestLink link = open(host, ANY_PORT, base, LinkRole.client(key), InetAddress::getByName, tuning);
+        final LinkRole role = LinkRole.client(key.map(ClientKey::secret));
+        final RequestLink link = open(host, ANY_PORT, base, role, InetAddress::getByName, tuning);
         link.aeron.sockets().flows.wantAtMost(ConnectionCap.LONGEST_TERM);
         return link;
     }
@@ -338,7 +339,7 @@ public final class RequestLink implements AutoCloseable {
     }
 
     private void followKeys() {
-        final Map<ClientKey, ClientGrant> current = keys.isPresent() ? keys.get().current() : admitted;
+        final Map<ClientSecret, ClientGrant> current = keys.isPresent() ? keys.get().current() : admitted;
         if (!current.equals(admitted)) {
             streams.admitOnly(current);
             peers.keySet().stream().filter(route -> route.stream.isClosed()).forEach(gone::add);

@@ -59,7 +59,7 @@ final class SendFlow extends UnicastFlowControl {
     void attach(NetworkPublication publication, NetworkPath path) {
         roundTrip = path.roundTrip();
         repair = new LossRepair(roundTrip,
-            publication.streamId() == AeronTransport.CONTROL_STREAM_ID ? path.control() : path.bulk(),
+            publication.streamId() == Streams.CONTROL ? path.control() : path.bulk(),
             (position, length) -> publication.resend(
                 LogBufferDescriptor.computeTermIdFromPosition(position, positionBits, initialTermId),
                 (int) position & (termLength - 1), length));
@@ -171,7 +171,7 @@ final class SendFlow extends UnicastFlowControl {
     }
 
     private boolean isConnected(long nowNs) {
-        return isReported && nowNs - heardNs < EmbeddedAeron.CONNECTION_TIMEOUT_NS;
+        return isReported && nowNs - heardNs < Timeouts.CONNECTION_NS;
     }
 
     private long position(int termId, int termOffset) {

@@ -15,8 +15,8 @@ import io.aeron.exceptions.StorageSpaceException;
  * there is room again: one line each, however often buffers are refused in between. Loop thread only.
  */
 final class Shortage {
-    /** Peers try again every {@link Outbound#UNANSWERED_NS}: after two attempts without a refusal it is over. */
-    private static final long OVER_NS = 2 * Outbound.UNANSWERED_NS + TimeUnit.SECONDS.toNanos(2);
+    /** Peers try again every {@link Timeouts#UNANSWERED_NS}: after two attempts without a refusal it is over. */
+    private static final long OVER_NS = 2 * Timeouts.UNANSWERED_NS + TimeUnit.SECONDS.toNanos(2);
     /** The driver reports what it refuses before its client says whose it was. */
     private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(200);
 

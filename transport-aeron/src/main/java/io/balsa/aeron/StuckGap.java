@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * than its connection would last if the short ones were lost as well.
  */
 final class StuckGap {
-    static final long STUCK_NS = EmbeddedAeron.IMAGE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
+    static final long STUCK_NS = Timeouts.IMAGE_NS + TimeUnit.SECONDS.toNanos(1);
     /** Every path of IPv4 carries this much in a datagram. */
     private static final int SHORT = 448;
     /** Fewer than this may be lost by chance, or while a process is stopped. */

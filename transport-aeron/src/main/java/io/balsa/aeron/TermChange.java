@@ -105,7 +105,7 @@ final class TermChange {
         } else if (successor == null) {
             fetchSuccessor();
         } else if (!successor.isConnected() || !allocated.getNow(false)) {
-            if (nowNs - periodBeganNs >= EmbeddedAeron.IMAGE_TIMEOUT_NS) {
+            if (nowNs - periodBeganNs >= Timeouts.IMAGE_NS) {
                 hasFailed = true; // the peer is gone, or the memory of one end is used up
                 cancel();
             }

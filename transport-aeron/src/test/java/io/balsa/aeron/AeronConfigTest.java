@@ -55,14 +55,14 @@ class AeronConfigTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1", "255.255.255.255", "::1", "fe80::1"})
     void anAddressIsNumeric(String host) {
-        assertTrue(new Endpoint(host, 9_000).isNumeric());
+        assertTrue(Endpoints.isNumeric(new Endpoint(host, 9_000)));
     }
 
     /** Of each of these the JDK asks a name server. */
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.256", "1.2.3.4.5", "10.0.0.1.", "node-1", "beef"})
     void whatANameServerMustKnowIsNot(String host) {
-        assertFalse(new Endpoint(host, 9_000).isNumeric());
+        assertFalse(Endpoints.isNumeric(new Endpoint(host, 9_000)));
     }
 
     @Test

@@ -35,14 +35,14 @@ class BufferPlanTest {
     @CsvSource({"SMALL, 0", "SMALL, 2", "SMALL, 4", "BULK, 0", "BULK, 2", "BULK, 4", "BULK, 6"})
     void groupsOfTheUsualSizesStayWithinTheBudget(Profile profile, int peers) {
         final long total = BufferPlan.of(profile, peers, GENEROUS, false).total();
-        assertTrue(total <= profile.budget, total + " bytes");
+        assertTrue(total <= ProfileSizes.of(profile).budget(), total + " bytes");
     }
 
     @ParameterizedTest
     @CsvSource({"SMALL, 0", "SMALL, 2", "SMALL, 4", "BULK, 0", "BULK, 2", "BULK, 4", "BULK, 6"})
     void twoMoreMembersStayWithinTheBudget(Profile profile, int peers) {
         final BufferPlan plan = BufferPlan.of(profile, peers, GENEROUS, false);
-        assertTrue(plan.grown() <= profile.budget, plan.toString());
+        assertTrue(plan.grown() <= ProfileSizes.of(profile).budget(), plan.toString());
         final long logsOfAPeer =
             2L * (3 * (BufferPlan.CONTROL_TERM + plan.appendTerm() + plan.snapshotTerm()) + 3 * 4096);
         assertEquals(plan.total() + 2 * logsOfAPeer, plan.grown());
@@ -108,7 +108,7 @@ class BufferPlanTest {
         assertEquals(4 * MIB, longestTerm(small, false, 64 * MIB, PLENTY), "a container's shared memory");
         assertEquals(16 * MIB, longestTerm(small, false, PLENTY, 512 * MIB));
         assertEquals(BufferPlan.CONTROL_TERM, longestTerm(small, false, PLENTY, 64 * MIB));
-        assertTrue(small.grown() + 3L * longestTerm(small, true, PLENTY, PLENTY) <= Profile.SMALL.budget);
+        assertTrue(small.grown() + 3L * longestTerm(small, true, PLENTY, PLENTY) <= ProfileSizes.SMALL.budget());
     }
 
     private static int longestTerm(BufferPlan plan, boolean isAsked, long free, long memory) {

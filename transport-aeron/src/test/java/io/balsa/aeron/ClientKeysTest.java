@@ -43,9 +43,10 @@ final class ClientKeysTest {
     void aLineGrantsItsRightsInItsGroups() {
         final ClientKeys keys = ClientKeys.parse("\uFEFF# services\r\n  trader\t" + ONE + "  query,submit orders-"
             + " # new\n\noperator " + TWO + " admin,backup,feed");
-        final ClientGrant trader = keys.grants().get(key(1));
-        assertEquals(Map.of(key(1), new ClientGrant("trader", Set.of(Right.QUERY, Right.SUBMIT), "orders-"),
-            key(2), new ClientGrant("operator", Set.of(Right.ADMIN, Right.BACKUP, Right.FEED), "")), keys.grants());
+        final ClientGrant trader = keys.grants().get(key(1).secret());
+        assertEquals(Map.of(key(1).secret(), new ClientGrant("trader", Set.of(Right.QUERY, Right.SUBMIT), "orders-"),
+            key(2).secret(), new ClientGrant("operator", Set.of(Right.ADMIN, Right.BACKUP, Right.FEED), "")),
+            keys.grants());
         assertTrue(trader.allows(Right.SUBMIT, "orders-7"));
         assertFalse(trader.allows(Right.SUBMIT, "orders"));
         assertFalse(trader.allows(Right.ADMIN, "orders-7"));
@@ -99,7 +100,7 @@ final class ClientKeysTest {
     @Test
     void derivedValuesStayAsTheyAre() {
         assertEquals("1192904661 1644ada566eec72d000d0460f4171df47642f73c921dc1f780e1a2d2db35ea1a",
-            key(1).stream() + " " + HexFormat.of().formatHex(key(1).sealSecret()));
+            key(1).secret().stream() + " " + HexFormat.of().formatHex(key(1).secret().sealSecret()));
     }
 
     @Test
@@ -107,8 +108,8 @@ final class ClientKeysTest {
         final Path file = dir.resolve("keys");
         KeyFile.CLIENTS.create(file, lines(2));
         final List<String> warnings = new ArrayList<>();
-        final KeyWatch watch = new KeyWatch(ClientKeys.read(file), warnings::add);
-        final Map<ClientKey, ClientGrant> first = watch.current();
+        final KeyWatch watch = ClientKeys.read(file).watch(warnings::add);
+        final Map<ClientSecret, ClientGrant> first = watch.current();
 
         Files.writeString(file, ""); // as an editor leaves it for a moment
         watch.reread();
@@ -116,7 +117,7 @@ final class ClientKeysTest {
         watch.reread();
         assertSame(first, watch.current());
         watch.reread();
-        assertEquals(Set.of(key(0)), watch.current().keySet());
+        assertEquals(Set.of(key(0).secret()), watch.current().keySet());
         assertEquals(List.of(), warnings);
     }
 
@@ -125,7 +126,7 @@ final class ClientKeysTest {
         final Path file = dir.resolve("keys");
         KeyFile.CLIENTS.create(file, lines(2));
         final List<String> warnings = new ArrayList<>();
-        final KeyWatch watch = new KeyWatch(ClientKeys.read(file), warnings::add);
+        final KeyWatch watch = ClientKeys.read(file).watch(warnings::add);
 
         Files.writeString(file, "nonsense");
         IntStream.range(0, 5).forEach(reading -> watch.reread());

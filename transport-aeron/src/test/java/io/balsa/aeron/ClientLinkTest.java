@@ -112,9 +112,9 @@ final class ClientLinkTest {
 
     @Test
     void shortDatagramsAndGrowingTermsWorkUnderKeys() {
-        final RequestLink port = open(LinkRole.port(Optional.of(ClientKeys.parse(BOTH)), LinkLimits.OF_CLIENTS, ECHO),
+        final RequestLink port = open(LinkRole.port(watch(ClientKeys.parse(BOTH)), LinkLimits.OF_CLIENTS, ECHO),
             new PatientBetweenHosts());
-        final RequestLink client = open(LinkRole.client(Optional.of(BOB)), new PatientBetweenHosts());
+        final RequestLink client = open(LinkRole.client(Optional.of(BOB.secret())), new PatientBetweenHosts());
         final byte[] message = new byte[1 << 20];
         new SplittableRandom(1).nextBytes(message);
         for (int round = 0; round < 2; round++) {
@@ -138,10 +138,11 @@ final class ClientLinkTest {
     @Test
     void aKeyCannotUseTheStreamOfAnother() throws InterruptedException {
         final RequestLink port = port(ClientKeys.parse(BOTH), this::tellGrant);
-        final LinkRole honest = LinkRole.client(Optional.of(ADA));
-        honest.gates().admit(BOB.stream(), ADA.sealSecret());
+        final LinkRole honest = LinkRole.client(Optional.of(ADA.secret()));
+        honest.gates().admit(BOB.secret().stream(), ADA.secret().sealSecret());
         final RequestLink misled =
-            open(new LinkRole(honest.gates(), BOB.stream(), Optional.empty(), LinkLimits.NONE, honest.handler()));
+            open(new LinkRole(honest.gates(), BOB.secret().stream(), Optional.empty(), LinkLimits.NONE,
+                honest.handler()));
         final CompletableFuture<byte[]> answer = send(misled, port, "as bob");
         await(() -> port.sealStatus().damaged() > 0);
         ask(client(BOB), port, "himself");
@@ -331,11 +332,15 @@ final class ClientLinkTest {
     }
 
     private RequestLink port(ClientKeys keys, ClientHandler handler) {
-        return open(LinkRole.port(Optional.of(keys), LinkLimits.OF_CLIENTS, handler));
+        return open(LinkRole.port(watch(keys), LinkLimits.OF_CLIENTS, handler));
+    }
+
+    private static Optional<KeyWatch> watch(ClientKeys keys) {
+        return Optional.of(keys.watch(TransportThreads.UNNAMED::warn));
     }
 
     private RequestLink limitedPort(LinkLimits limits, ClientHandler handler) {
-        return open(LinkRole.port(Optional.of(ClientKeys.parse(BOTH)), limits, handler));
+        return open(LinkRole.port(watch(ClientKeys.parse(BOTH)), limits, handler));
     }
 
     private RequestLink open(LinkRole role) {

@@ -26,8 +26,8 @@ final class LevelFiveFrames {
 
         final ClientKey key = ClientKey.parse("Q".repeat(43) + "=");
         return List.of("report " + HexFormat.of().formatHex(bytes),
-            "client-fingerprint " + key.fingerprint(),
-            "client-stream " + Integer.toHexString(key.stream()),
-            "client-secret " + HexFormat.of().formatHex(key.sealSecret()));
+            "client-fingerprint " + key.secret().fingerprint(),
+            "client-stream " + Integer.toHexString(key.secret().stream()),
+            "client-secret " + HexFormat.of().formatHex(key.secret().sealSecret()));
     }
 }

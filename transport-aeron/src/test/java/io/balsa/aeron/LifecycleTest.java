@@ -131,7 +131,7 @@ class LifecycleTest {
             group.connect();
             for (Path node : leftovers()) {
                 final long bytes = bytesOf(node);
-                assertTrue(bytes <= profile.budget, bytes + " bytes");
+                assertTrue(bytes <= ProfileSizes.of(profile).budget(), bytes + " bytes");
                 final String megabytes = BufferPlan.mebibytes(bytes);
                 assertTrue(group.node(0).description().startsWith(profile + " profile: " + megabytes),
                     megabytes + ", but: " + group.node(0).description());

@@ -66,7 +66,7 @@ class TransportFuzzTest {
         Fuzzer.of("addresses", input -> {
             final Endpoint endpoint = Endpoint.parse(new String(input, UTF_8));
             assertFalse(endpoint.toString().matches("(?s).*[|?].*"), "it would add parameters to Aeron's channel");
-            return endpoint.isNumeric();
+            return Endpoints.isNumeric(endpoint);
         }).refusal(IllegalArgumentException.class).words("[", "]", ":", "|", "?")
             .run(Stream.of("127.0.0.1:9000", "[::1]:1").map(text -> text.getBytes(UTF_8)).toList(), 1_000);
     }

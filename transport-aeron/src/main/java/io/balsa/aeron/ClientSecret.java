@@ -1,0 +1,55 @@
+package io.balsa.aeron;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.HexFormat;
+
+import io.balsa.aeron.internal.Hmac;
+
+/** Holds the bytes of a client key, and derives from them what links and seals use. */
+final class ClientSecret {
+    private static final int FINGERPRINT_BYTES = 4;
+
+    private final byte[] bytes;
+
+    ClientSecret(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    /** Returns the bytes in Base64. */
+    String text() {
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    /** Returns a public name of this key, such as {@code 5f0c9a1e}. */
+    String fingerprint() {
+        return HexFormat.of().formatHex(derive("balsa client fingerprint"), 0, FINGERPRINT_BYTES);
+    }
+
+    /** Returns the id of the only Aeron stream that holders of this key may use, in both directions. */
+    int stream() {
+        return Streams.FIRST_OF_KEYS | ByteBuffer.wrap(derive("balsa client stream 1")).getInt() >>> 2;
+    }
+
+    /** Returns the secret of the seal. Its label differs from all of a cluster key. */
+    byte[] sealSecret() {
+        return derive("balsa client seal 1");
+    }
+
+    private byte[] derive(String label) {
+        return new Hmac(bytes).derive(label.getBytes(UTF_8));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ClientSecret that && MessageDigest.isEqual(bytes, that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return fingerprint().hashCode();
+    }
+}
