@@ -1,5 +1,6 @@
 package io.balsa.mmap;
 
+import io.balsa.mmap.internal.disk.ChronicleStart;
 import org.jspecify.annotations.NullMarked;
 
 /**

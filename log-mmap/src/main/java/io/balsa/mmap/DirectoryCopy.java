@@ -7,7 +7,12 @@ import java.util.List;
 
 import io.balsa.mmap.disk.OwnerOnly;
 import io.balsa.mmap.disk.Strangers;
-import io.balsa.mmap.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.directory.DirectoryLock;
+import io.balsa.mmap.internal.directory.StoreMark;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 

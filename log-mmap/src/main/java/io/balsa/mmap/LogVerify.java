@@ -6,7 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
 
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.directory.NodeFolder;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.recovery.Recovery;
+import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;

@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-import io.balsa.mmap.disk.Disk;
-import io.balsa.mmap.snapshot.PacedFile;
-import io.balsa.mmap.snapshot.SnapshotFormat;
-import io.balsa.mmap.snapshot.SnapshotFormat.Header;
-import io.balsa.mmap.snapshot.SnapshotFormat.Summary;
-import io.balsa.mmap.snapshot.SnapshotReader;
-import io.balsa.mmap.snapshot.SnapshotWriter;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.snapshot.PacedFile;
+import io.balsa.mmap.internal.snapshot.SnapshotFormat;
+import io.balsa.mmap.internal.snapshot.SnapshotFormat.Header;
+import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
+import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.mmap.internal.snapshot.SnapshotWriter;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A snapshot in a file of its own, outside any node's directory, such as a backup. Its bytes are those that a node
- * holds; {@link SnapshotFormat} draws them.
+ * holds; {@code SnapshotFormat} draws them.
  *
  * @param file      where it is
  * @param clusterId the group it was taken in

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-import io.balsa.mmap.snapshot.SnapshotDirectory;
-import io.balsa.mmap.snapshot.SnapshotFormat.Summary;
-import io.balsa.mmap.snapshot.SnapshotReader;
+import io.balsa.mmap.internal.directory.NodeFolder;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
+import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;

@@ -5,8 +5,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.balsa.mmap.snapshot.SnapshotDirectory;
-import io.balsa.mmap.snapshot.SnapshotReader;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;

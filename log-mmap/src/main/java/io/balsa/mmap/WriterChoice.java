@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 
 import io.balsa.mmap.MmapConfig.Writer;
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.disk.ChronicleLibrary;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.FileSpace;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -1,14 +1,14 @@
 /**
  * Keeps the durable state of one node in one directory. Start at {@link io.balsa.mmap.MmapStorage}.
  *
- * <p>This package has the log, the vote file and their recovery, and what reads a directory beside a running node;
- * {@link io.balsa.mmap.snapshot} the snapshots; {@link io.balsa.mmap.disk} what both ask of a disk.
+ * <p>This package has the API: the storage, its settings, and the tools that read a directory beside a running member.
+ * The other classes named here are below {@code io.balsa.mmap.internal}, whose page lists the layers.
  *
  * <pre>
  *  DIR/
  *    lock                            held while a process has the directory open
  *    vote                            identity, standing, term, vote, boot counter: two slots, written in turn; and
- *                                    behind them how long the log is, see {@link io.balsa.mmap.LogLength}
+ *                                    behind them how long the log is, see {@code LogLength}
  *    members                         ids of the members that the directory was made for, one line of text; or, if
  *                                    it was emptied to be rebuilt, where they were then, a line for each; not
  *                                    looked at once log or snapshot name the members
@@ -55,7 +55,7 @@
  * <li>{@code crc32c} covers everything after itself; {@code prevCrc} and a gapless {@code recordSeq} chain the records
  * through all segments and runs, so a record can neither vanish nor come back unnoticed;</li>
  * <li>{@code durableSeq} is what was known to be forced when the record was written: it tells damage to durable data
- * from a torn tail, see {@link io.balsa.mmap.Recovery};</li>
+ * from a torn tail, see {@code Recovery};</li>
  * <li>{@code storeTag} is derived from store and segment, so it also tells a record from those of a file's former
  * use;</li>
  * <li>{@code version} is 4 for a record of entries, 3 for a single entry that is neither command nor no-op, and 2 for
@@ -68,12 +68,12 @@
  * The loop thread gathers short entries in items of up to 4 KiB ({@code TailRun}); a record takes such an item whole.
  * {@code block} is always 1. The vote file takes version 2 first, which shuts older programs out.
  *
- * <p>{@link io.balsa.mmap.snapshot.SnapshotFormat} draws a snapshot. Its bytes are the same on every member.
+ * <p>{@code SnapshotFormat} draws a snapshot. Its bytes are the same on every member.
  *
  * <p>Three threads share the work of the log. The loop thread builds records in memory and reads. The log thread
  * checksums, copies, forces, and says what is durable. The preparer allocates the next segment, so that a full disk is
- * noticed before an entry is taken, frees obsolete segments, and runs {@link io.balsa.mmap.FileWatch}. They meet in
- * {@link io.balsa.mmap.Progress}. For a short batch the loop may borrow the work of the sleeping log thread, with all
+ * noticed before an entry is taken, frees obsolete segments, and runs {@code FileWatch}. They meet in
+ * {@code Progress}. For a short batch the loop may borrow the work of the sleeping log thread, with all
  * its state.
  *
  * <p>A compaction record says that entries up to {@code baseIndex} may be missing; a reset record, that all entries
@@ -81,9 +81,9 @@
  * oldest on, and the pages at the front of the oldest that stays are punched out: it reads as zeros from its header to
  * the first record that is needed. A large segment is punched out in steps before it is deleted.
  *
- * <p>From the same level on, {@link io.balsa.mmap.SegmentReuse} keeps a segment of the present run whole instead, while
+ * <p>From the same level on, {@code SegmentReuse} keeps a segment of the present run whole instead, while
  * the log's files stay within what it grows to anyway. Once freed, the file is renamed, allocated in full and given a
- * blank head, all durably. {@link io.balsa.mmap.StaleBytes} then keeps a zero word behind the last record. A power
+ * blank head, all durably. {@code StaleBytes} then keeps a zero word behind the last record. A power
  * failure may leave old bytes there, which the next start cuts off.
  *
  * <p>Two faults are undetectable: damage to records forced in the last second before a power failure, with nothing
@@ -93,19 +93,19 @@
  *
  * <h2>Reasons</h2>
  * <ul>
- * <li>Records go through the library's appender into its mapping, see {@link io.balsa.mmap.SegmentByMapping}. The
+ * <li>Records go through the library's appender into its mapping, see {@code SegmentByMapping}. The
  * library's {@code sync()} reports no errors and misses earlier chunks, so the log forces the batch's pages itself.
  * <li>The pages that a long batch fills get zeros by a call first: the kernel then allocates many at once. In a reused
  * file every new page does, since a store would read the old page from the disk.
- * <li>A new segment gets {@link io.balsa.mmap.ZeroedAhead zeros ahead} only while the log grows slowly, where a force
+ * <li>A new segment gets zeros ahead only while the log grows slowly, where a force
  * that changes metadata costs most and the bytes cost least.
  * <li>The kernel may write mapped pages early and in any order. Checksums and the chain make that a torn tail like any
  * other, and the place that the library notes in its first page is never used by a recovery.
  * <li>Where a mapped page may find no space, {@link io.balsa.mmap.WriterChoice} takes
- * {@link io.balsa.mmap.SegmentByCalls}: a batch is written and forced by one call on a {@code DSYNC} channel.
+ * {@code SegmentByCalls}: a batch is written and forced by one call on a {@code DSYNC} channel.
  * Copy-on-write file systems get two calls: a write without space may be retried there, and a failed force never may.
  * The library then writes only a segment's first record and end mark.
- * <li>On macOS every force ends in {@code FileChannel.force}; see {@link io.balsa.mmap.Platform}.
+ * <li>On macOS every force ends in {@code FileChannel.force}; see {@code Platform}.
  * <li>Both writers rely on calls and mappings sharing one page cache, as Linux has on local disks.
  * <li>Each run has its own queue directory, because the library repairs or appends to files that it finds.
  * <li>Old records are read by calls: a bad sector under a mapping would kill the process.

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A disk with a sector that cannot be read: a read gives what lies before it, and fails where it begins. */
-final class BadSector extends PlainDisk {
+public final class BadSector extends PlainDisk {
     private static final int LENGTH = 4096;
 
     private record Sector(Path file, long position) {
@@ -21,7 +21,7 @@ final class BadSector extends PlainDisk {
     private volatile boolean knowsAdvice = true;
 
     /** From now on the sector is bad that holds this byte. */
-    BadSector at(Path file, long position) {
+    public BadSector at(Path file, long position) {
         bad = Optional.of(new Sector(file.toAbsolutePath(), position / LENGTH * LENGTH));
         return this;
     }
@@ -34,7 +34,7 @@ final class BadSector extends PlainDisk {
     }
 
     /** From now on the kernel is one that cannot make pages writable by advice. */
-    void knowNoAdvice() {
+    public void knowNoAdvice() {
         knowsAdvice = false;
     }
 

@@ -16,6 +16,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.mmap.Directories.Place;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.tail.EntryPacker;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog;

@@ -15,7 +15,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 
 /** A second process, running one of the mains below with this test's class path. */
-final class ChildJvm {
+public final class ChildJvm {
     private static final List<String> FLAGS = List.of("@" + Path.of("../engine/node/bin/jvm.args").toAbsolutePath());
 
     private static final String WRITER = "writer";
@@ -37,7 +37,7 @@ final class ChildJvm {
     }
 
     /** @param more options besides those that the log needs */
-    static Process start(List<String> more, Class<?> main, Path dir) throws IOException {
+    public static Process start(List<String> more, Class<?> main, Path dir) throws IOException {
         return builder(more, main, dir).start();
     }
 
@@ -55,12 +55,12 @@ final class ChildJvm {
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
     }
 
-    static BufferedReader output(Process process) {
+    public static BufferedReader output(Process process) {
         return new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
     /** Opens the directory and says how that went, in one line. */
-    static final class Opener {
+    public static final class Opener {
         private Opener() {
         }
 

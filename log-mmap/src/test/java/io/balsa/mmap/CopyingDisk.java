@@ -6,26 +6,27 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.balsa.mmap.disk.Disk;
-import io.balsa.mmap.disk.ForwardingDisk;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.ForwardingDisk;
+import io.balsa.mmap.internal.disk.SpareSpace;
 
 /** A disk that copies on write, so that every write takes space, until others have filled it. */
-final class CopyingDisk extends ForwardingDisk {
+public final class CopyingDisk extends ForwardingDisk {
     private static final long ROOMY = 1L << 30;
 
     private final AtomicLong free = new AtomicLong(ROOMY);
 
-    CopyingDisk(Disk disk) {
+    public CopyingDisk(Disk disk) {
         super(disk);
     }
 
     /** Others take all there is. */
-    void fill() {
+    public void fill() {
         free.set(0);
     }
 
     /** They have gone. */
-    void empty() {
+    public void empty() {
         free.set(ROOMY);
     }
 

@@ -23,20 +23,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.balsa.mmap.internal.directory.LogLength;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Node directories as tests need them. */
-final class Directories {
-    static final Identity IDENTITY = new Identity(0xBA15A, 3, 0x5704E, true);
+public final class Directories {
+    public static final Identity IDENTITY = new Identity(0xBA15A, 3, 0x5704E, true);
     /** Small enough to roll, to wrap and to evict within a test. */
-    static final MmapConfig SMALL = new MmapConfig(512 << 10, 512 << 10);
+    public static final MmapConfig SMALL = new MmapConfig(512 << 10, 512 << 10);
 
     private Directories() {
     }
 
-    static Path formatted(Path dir) {
+    public static Path formatted(Path dir) {
         MmapStorage.format(dir, IDENTITY);
         return dir;
     }
@@ -47,7 +53,7 @@ final class Directories {
      *
      * @param disk stalled meanwhile, so that nothing becomes durable between the first byte copied and the last
      */
-    static Path asKilledNow(Path dir, Path copy, StalledDisk disk) {
+    public static Path asKilledNow(Path dir, Path copy, StalledDisk disk) {
         disk.stall();
         try {
             while (!tryCopy(dir, copy)) {
@@ -60,7 +66,7 @@ final class Directories {
     }
 
     /** As above, for a log that has nothing left to write. */
-    static Path copy(Path dir, Path copy) {
+    public static Path copy(Path dir, Path copy) {
         return asKilledNow(dir, copy, new StalledDisk());
     }
 
@@ -86,7 +92,7 @@ final class Directories {
         }
     }
 
-    static void delete(Path dir) {
+    public static void delete(Path dir) {
         if (!Files.exists(dir)) {
             return;
         }
@@ -99,7 +105,7 @@ final class Directories {
         }
     }
 
-    static List<Path> segments(Path dir) {
+    public static List<Path> segments(Path dir) {
         try {
             return new ArrayList<>(SegmentFiles.list(dir).values());
         } catch (IOException e) {
@@ -108,14 +114,14 @@ final class Directories {
     }
 
     /** Opens the directory, lets {@code use} work with it, and stops cleanly. */
-    static void use(Path dir, Consumer<MmapStorage> use) {
+    public static void use(Path dir, Consumer<MmapStorage> use) {
         try (MmapStorage storage = MmapStorage.open(dir, SMALL)) {
             use.accept(storage);
         }
     }
 
     /** Appends {@code count} commands of {@code length} bytes that tell their index, each durable before the next. */
-    static void appendDurably(RaftLog log, long term, int count, int length) {
+    public static void appendDurably(RaftLog log, long term, int count, int length) {
         for (int i = 0; i < count; i++) {
             append(log, term, length);
             awaitPersisted(log, log.lastIndex());
@@ -123,7 +129,7 @@ final class Directories {
     }
 
     /** Appends such commands as one batch, and waits until it is durable. */
-    static void appendBatchDurably(RaftLog log, long term, int count, int length) {
+    public static void appendBatchDurably(RaftLog log, long term, int count, int length) {
         await("room", () -> log.roomFor(count * Tail.itemLength(Records.ENTRY_OVERHEAD + length)) == RaftLog.Room.YES);
         log.beginBatch();
         for (int i = 0; i < count; i++) {
@@ -133,13 +139,13 @@ final class Directories {
         awaitPersisted(log, log.lastIndex());
     }
 
-    static void append(RaftLog log, long term, int length) {
+    public static void append(RaftLog log, long term, int length) {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[Math.max(length, Long.BYTES)]);
         command.putLong(0, log.lastIndex() + 1);
         log.append(term, RaftLog.COMMAND, command, 0, command.capacity());
     }
 
-    static void awaitPersisted(RaftLog log, long atLeast) {
+    public static void awaitPersisted(RaftLog log, long atLeast) {
         final long[] persisted = {0};
         final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (persisted[0] < atLeast) {
@@ -152,7 +158,7 @@ final class Directories {
     }
 
     /** Returns the log's part of this type, for a test of what the log does not show. */
-    static <T> T partOf(Object log, Class<T> type) {
+    public static <T> T partOf(Object log, Class<T> type) {
         final Field field = Stream.of(log.getClass().getDeclaredFields()).filter(each -> each.getType() == type)
             .findFirst().orElseThrow();
         field.setAccessible(true);
@@ -164,7 +170,7 @@ final class Directories {
     }
 
     /** Waits for what the log's threads bring about, and fails if they never do. */
-    static void await(String what, BooleanSupplier condition) {
+    public static void await(String what, BooleanSupplier condition) {
         final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {
             assertFalse(System.nanoTime() > deadline, () -> "waited in vain for " + what);
@@ -173,12 +179,12 @@ final class Directories {
     }
 
     /** Leaves the processor to the log's threads before a condition is looked at again. */
-    static void pause() {
+    public static void pause() {
         LockSupport.parkNanos(5_000);
     }
 
     /** The term of every entry, having checked that each command tells its index. */
-    static List<Long> terms(RaftLog log) {
+    public static List<Long> terms(RaftLog log) {
         final List<Long> terms = new ArrayList<>();
         if (log.lastIndex() >= log.firstIndex()) {
             log.read(log.firstIndex(), log.lastIndex(), (index, term, kind, buffer, offset, length) -> {
@@ -192,7 +198,7 @@ final class Directories {
     }
 
     /** What the segments take on the disk, with the one that stands ready; of a log that is at rest. */
-    static long diskBytes(Path dir) {
+    public static long diskBytes(Path dir) {
         final List<String> command = new ArrayList<>(List.of("du", "--block-size=1", "--total"));
         try (Stream<Path> files = Files.walk(SegmentFiles.logDirectory(dir))) {
             files.filter(file -> SegmentFiles.segmentOf(file).isPresent()
@@ -211,11 +217,11 @@ final class Directories {
     }
 
     /** Where a record lies. */
-    record Place(Path file, int payload, int length) {
+    public record Place(Path file, int payload, int length) {
     }
 
     /** The places of all records, in order. */
-    static List<Place> records(Path dir) {
+    public static List<Place> records(Path dir) {
         final List<Place> places = new ArrayList<>();
         try {
             for (final Map.Entry<Integer, Path> segment : SegmentFiles.list(dir).entrySet()) {
@@ -235,7 +241,7 @@ final class Directories {
     }
 
     /** The record, as it is on the disk. */
-    static byte[] bytes(Place record) {
+    public static byte[] bytes(Place record) {
         try (RandomAccessFile file = new RandomAccessFile(record.file().toFile(), "r")) {
             final byte[] bytes = new byte[record.length()];
             file.seek(record.payload());
@@ -247,7 +253,7 @@ final class Directories {
     }
 
     /** The record of this sequence number that lies at {@code payload} in one of the segments. */
-    static Place placeOf(Path dir, int payload, long recordSeq) {
+    public static Place placeOf(Path dir, int payload, long recordSeq) {
         try {
             for (final Map.Entry<Integer, Path> segment : SegmentFiles.list(dir).entrySet()) {
                 try (SegmentView view = SegmentView.open(segment.getValue(), segment.getKey())) {
@@ -264,7 +270,7 @@ final class Directories {
     }
 
     /** Overwrites part of a file, as a failing disk might. */
-    static void overwrite(Path file, long position, byte[] bytes) {
+    public static void overwrite(Path file, long position, byte[] bytes) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(bytes), position);
         } catch (IOException e) {
@@ -276,13 +282,13 @@ final class Directories {
      * Takes back the notes of how long the log is, which a power failure may do to those of the last second. A record
      * that is damaged then passes for one that was never forced.
      */
-    static void loseNotesOfLength(Path dir) {
+    public static void loseNotesOfLength(Path dir) {
         for (int page = LogLength.FIRST_PAGE; page <= LogLength.LAST_PAGE; page++) {
             overwrite(VoteFile.path(dir), (long) page * VoteFile.SLOT_DISTANCE, new byte[VoteFile.SLOT_DISTANCE]);
         }
     }
 
-    static void flipBit(Path file, long position) {
+    public static void flipBit(Path file, long position) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             final ByteBuffer one = ByteBuffer.allocate(1);
             channel.read(one, position);
@@ -294,7 +300,7 @@ final class Directories {
     }
 
     /** Waits until the segment after the active one stands ready, so that faults from now on meet only the log. */
-    static void awaitNextSegment(Path dir) {
+    public static void awaitNextSegment(Path dir) {
         final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         final Path active = segments(dir).getLast();
         final Path next = SegmentFiles.preparedFile(active.getParent(),

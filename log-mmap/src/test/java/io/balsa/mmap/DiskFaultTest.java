@@ -20,7 +20,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.directory.LogLength;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.RaftLog.Room;
 import io.balsa.raft.spi.StorageException;

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.balsa.mmap.disk.Disk;
-import io.balsa.mmap.snapshot.SnapshotFiles;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.RaftLog.Room;
 import io.balsa.raft.spi.StorageException;

@@ -19,6 +19,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
+import io.balsa.mmap.internal.directory.LogLength;
+import io.balsa.mmap.internal.directory.MembersFile;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.log.ColdReader;
+import io.balsa.mmap.internal.recovery.ReadableMembers;
+import io.balsa.mmap.internal.recovery.Recovered;
+import io.balsa.mmap.internal.recovery.Recovery;
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;

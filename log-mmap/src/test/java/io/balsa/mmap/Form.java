@@ -5,10 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 import io.balsa.mmap.MmapConfig.Writer;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.raft.spi.Storage.Identity;
 
 /** Both forms of a log's entries under both writers. */
-enum Form {
+public enum Form {
     MAPPED(Writer.MAPPED, false), CALLS(Writer.CALLS, false), MAPPED_BATCHES(Writer.MAPPED, true),
     BATCHES_BY_CALLS(Writer.CALLS, true);
 
@@ -21,7 +23,7 @@ enum Form {
     }
 
     /** Marks a directory as a log does that has reached the level of batches. */
-    static Path allowBatches(Path dir) {
+    public static Path allowBatches(Path dir) {
         try (VoteFile votes = VoteFile.open(dir, RealDisk.REAL)) {
             votes.allowBatches();
             return dir;
@@ -30,15 +32,15 @@ enum Form {
         }
     }
 
-    Writer writer() {
+    public Writer writer() {
         return writer;
     }
 
-    Path formatted(Path dir) {
+    public Path formatted(Path dir) {
         return formatted(dir, Directories.IDENTITY);
     }
 
-    Path formatted(Path dir, Identity identity) {
+    public Path formatted(Path dir, Identity identity) {
         MmapStorage.format(dir, identity);
         return hasBatches ? allowBatches(dir) : dir;
     }

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.Directories.Place;
+import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-import io.balsa.mmap.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

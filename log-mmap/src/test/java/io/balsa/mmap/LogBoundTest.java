@@ -14,6 +14,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;

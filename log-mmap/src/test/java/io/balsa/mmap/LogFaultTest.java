@@ -24,7 +24,13 @@ import java.util.stream.Stream;
 
 import io.balsa.mmap.StepDisk.Failed;
 import io.balsa.mmap.StepDisk.Failure;
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.directory.FileWatch;
+import io.balsa.mmap.internal.directory.LogLength;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.recovery.Rebuild;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;

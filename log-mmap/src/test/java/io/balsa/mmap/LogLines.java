@@ -9,23 +9,23 @@ import java.util.logging.Logger;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** What a class says to the log of the program, instead of the console. */
-final class LogLines extends Handler implements AutoCloseable {
+public final class LogLines extends Handler implements AutoCloseable {
     private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
-    LogLines(Class<?> type) {
+    public LogLines(Class<?> type) {
         GuardedLogger.flush();
         logger = Logger.getLogger(type.getName());
         logger.addHandler(this);
         logger.setUseParentHandlers(false);
     }
 
-    List<String> all() {
+    public List<String> all() {
         GuardedLogger.flush();
         return List.copyOf(lines);
     }
 
-    void clear() {
+    public void clear() {
         GuardedLogger.flush();
         lines.clear();
     }

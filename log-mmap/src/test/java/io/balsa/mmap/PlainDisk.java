@@ -5,10 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.RealDisk;
 
 /** The real disk, for a test to change one thing about. */
-class PlainDisk implements Disk {
+public class PlainDisk implements Disk {
     @Override
     public void force(FileChannel channel, boolean metaData) throws IOException {
         RealDisk.REAL.force(channel, metaData);
@@ -29,7 +30,7 @@ class PlainDisk implements Disk {
     }
 
     /** The second step of a forced write: before it returns, what was written is in the page cache at most. */
-    void forceWritten(FileChannel channel, int from, int to) throws IOException {
+    public void forceWritten(FileChannel channel, int from, int to) throws IOException {
         RealDisk.REAL.force(channel, false);
     }
 

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
+import io.balsa.mmap.internal.disk.RealDisk;
 import org.agrona.BitUtil;
 
 /**
@@ -29,7 +30,7 @@ import org.agrona.BitUtil;
  *
  * <p>Once the power is off every call fails, as it would for the threads of a process that is no more.
  */
-final class PowerCut extends PlainDisk {
+public final class PowerCut extends PlainDisk {
     private static final int PAGE = 4096;
     private static final int SECTOR = 512;
 
@@ -87,7 +88,7 @@ final class PowerCut extends PlainDisk {
     private boolean forceLies;
 
     /** All that is there now has been there for long. */
-    PowerCut(Path dir, RandomGenerator random) throws IOException {
+    public PowerCut(Path dir, RandomGenerator random) throws IOException {
         this.dir = dir;
         this.random = random;
         try (Stream<Path> tree = Files.walk(dir)) {
@@ -109,7 +110,7 @@ final class PowerCut extends PlainDisk {
     }
 
     /** Makes {@code target} the directory as it would be found if the power failed now. */
-    synchronized void look(Path target) throws IOException {
+    public synchronized void look(Path target) throws IOException {
         leave(dir, target);
     }
 
@@ -132,7 +133,7 @@ final class PowerCut extends PlainDisk {
     }
 
     /** The next force fails, of whichever file. */
-    synchronized void failForce() {
+    public synchronized void failForce() {
         forceFails = true;
     }
 
@@ -301,7 +302,7 @@ final class PowerCut extends PlainDisk {
     }
 
     @Override
-    synchronized void forceWritten(FileChannel channel, int from, int to) throws IOException {
+    public synchronized void forceWritten(FileChannel channel, int from, int to) throws IOException {
         final Path file = open.get(channel);
         onCall();
         if (failsNow()) {

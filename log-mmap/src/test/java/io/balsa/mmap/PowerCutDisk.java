@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
+import io.balsa.mmap.internal.disk.RealDisk;
+
 /**
  * A disk that knows, for one directory, what a power cut would leave: of each file the bytes that were forced, and of
  * the names as many changes, in their order, as the file system happened to write; all up to the last force of the
  * directory.
  */
-final class PowerCutDisk extends PlainDisk {
+public final class PowerCutDisk extends PlainDisk {
     private static final int PAGE = 4096;
 
     private static final class Content {
@@ -32,9 +34,9 @@ final class PowerCutDisk extends PlainDisk {
     private Map<Path, Content> names = new HashMap<>();
     /** The names as they were durable at last, and after each change since. */
     private final List<Map<Path, Content>> changes = new ArrayList<>();
-    private StepDisk.Look look = call -> { };
+    private StepDisk.Look look = call -> {};
 
-    PowerCutDisk(Path directory) {
+    public PowerCutDisk(Path directory) {
         this.directory = directory;
         try (Stream<Path> files = Files.list(directory)) {
             for (final Path file : files.toList()) {
@@ -49,12 +51,12 @@ final class PowerCutDisk extends PlainDisk {
     }
 
     /** Looks before each call. */
-    void look(StepDisk.Look each) {
+    public void look(StepDisk.Look each) {
         look = each;
     }
 
     /** Makes a directory of what is left; the seed says what of that which was not forced. */
-    void cut(Path copy, long seed) {
+    public void cut(Path copy, long seed) {
         final SplittableRandom random = new SplittableRandom(seed);
         // The first two seeds are the extremes: nothing that was not forced is left, or every name and no content.
         final int change = seed == 0 ? 0 : seed == 1 ? changes.size() - 1 : random.nextInt(changes.size());

@@ -17,14 +17,14 @@ import io.balsa.raft.spi.Storage;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Uses a node's storage and remembers what it promised, and what was asked of it without an answer. */
-final class Promised {
+public final class Promised {
     private record Vote(long term, int candidate) {
     }
 
     /** Of how many bytes each command is, so that a few fill a segment. */
     static final int COMMAND = 30_000;
     /** What follows the index in a command. With zeros, a reused file would look like a new one. */
-    static final byte FILLER = 0x41;
+    public static final byte FILLER = 0x41;
 
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
     private final NavigableMap<Long, Long> durable = new TreeMap<>();
@@ -35,12 +35,12 @@ final class Promised {
     private Storage storage;
 
     /** @param opened just now; what it holds was promised by an earlier one */
-    Promised(Storage opened) {
+    public Promised(Storage opened) {
         use(opened);
     }
 
     /** The same promises, to go on from. */
-    Promised(Promised other) {
+    public Promised(Promised other) {
         terms.putAll(other.terms);
         durable.putAll(other.durable);
         everAppended.addAll(other.everAppended);
@@ -50,7 +50,7 @@ final class Promised {
     }
 
     /** Returns the same promises, where all may be found that was asked of a later state. */
-    Promised withAllAskedOf(Promised later) {
+    public Promised withAllAskedOf(Promised later) {
         final Promised wider = new Promised(this);
         wider.everAppended.addAll(later.everAppended);
         wider.mayBeMissing = later.mayBeMissing;
@@ -85,7 +85,7 @@ final class Promised {
     }
 
     /** As {@link #appendDurably}, with a batch of short entries in place of each long one. */
-    void appendBatchDurably(long term, int count) {
+    public void appendBatchDurably(long term, int count) {
         appendDurably(term, count, 100);
     }
 
@@ -117,7 +117,7 @@ final class Promised {
         storage.log().truncateFrom(index);
     }
 
-    void compact(long index) {
+    public void compact(long index) {
         mayBeMissing = index;
         storage.log().compact(index, 0);
     }
@@ -148,7 +148,7 @@ final class Promised {
     }
 
     /** Checks that a storage that was opened after all this holds what was promised, and nothing that never was. */
-    void assertKept(String when, Storage after) {
+    public void assertKept(String when, Storage after) {
         final RaftLog log = after.log();
         assertTrue(log.firstIndex() <= mayBeMissing + 1, () -> when + " the log begins at " + log.firstIndex());
         final NavigableMap<Long, Long> found = new TreeMap<>();

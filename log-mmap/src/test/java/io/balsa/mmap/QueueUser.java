@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentView;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.ExcerptTailer;
@@ -22,7 +24,7 @@ import net.openhft.chronicle.queue.rollcycles.SparseRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 
 /** Chronicle Queue as anybody may use it on a log that is not in use: its tailer and its appender. */
-final class QueueUser {
+public final class QueueUser {
     private static final SparseRollCycles CYCLE = SparseRollCycles.LARGE_HOURLY_XSPARSE;
 
     private QueueUser() {
@@ -33,7 +35,7 @@ final class QueueUser {
     }
 
     /** Requires that the tailer finds every record of every segment, and nothing else. */
-    static void assertReadsAll(Path dir, MmapConfig config) {
+    public static void assertReadsAll(Path dir, MmapConfig config) {
         byRun(dir).forEach((run, records) -> {
             final List<byte[]> expected = records.stream().map(Directories::bytes).toList();
             try (ChronicleQueue queue = queue(run, config).readOnly(true).build()) {
@@ -61,7 +63,7 @@ final class QueueUser {
     }
 
     /** Appends to the last segment of a run, and returns how many documents lie there before this one. */
-    static long append(Path run, int segment, MmapConfig config, byte[] bytes) {
+    public static long append(Path run, int segment, MmapConfig config, byte[] bytes) {
         final long now = TimeUnit.HOURS.toMillis(segment);
         try (ChronicleQueue queue = queue(run, config).timeProvider(() -> now).build();
              ExcerptAppender appender = queue.createAppender()) {

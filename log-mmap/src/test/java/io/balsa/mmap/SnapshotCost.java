@@ -1,10 +1,5 @@
 package io.balsa.mmap;
 
-import io.balsa.mmap.snapshot.SnapshotFiles;
-import io.balsa.raft.spi.RaftLog;
-import io.balsa.raft.spi.SnapshotStore.Snapshot;
-import io.balsa.raft.spi.StateMachine;
-import io.balsa.raft.spi.Storage.Identity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -12,12 +7,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.snapshot.SnapshotFiles;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage.Identity;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -40,7 +43,8 @@ final class SnapshotCost {
 
         void report(String when) {
             Arrays.sort(all, 0, count);
-            System.out.printf("  %-18s %7d entries, microseconds: p50 %5d  p90 %5d  p99 %6d  p99.9 %6d  longest %7d%n",
+            System.out.printf(Locale.ROOT,
+                "  %-18s %7d entries, microseconds: p50 %5d  p90 %5d  p99 %6d  p99.9 %6d  longest %7d%n",
                 when, count, at(0.5), at(0.9), at(0.99), at(0.999), all[count - 1] / 1_000);
         }
 
@@ -123,7 +127,8 @@ final class SnapshotCost {
         System.out.println(series.pace);
         series.before.report("before");
         series.meanwhile.report("while it is saved");
-        System.out.printf("  saved at %.0f MiB/s, verified at %.0f MiB/s%n", rate(bytes, series.savingNanos),
+        System.out.printf(Locale.ROOT, "  saved at %.0f MiB/s, verified at %.0f MiB/s%n",
+            rate(bytes, series.savingNanos),
             rate(bytes, series.verifyingNanos));
     }
 

@@ -4,17 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.mmap.SnapshotList.Damaged;
-import io.balsa.mmap.SnapshotList.Unfinished;
-import io.balsa.mmap.SnapshotList.Whole;
-import io.balsa.mmap.snapshot.SnapshotDirectory;
-import io.balsa.mmap.snapshot.SnapshotFiles;
-import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+
+import io.balsa.mmap.SnapshotList.Damaged;
+import io.balsa.mmap.SnapshotList.Unfinished;
+import io.balsa.mmap.SnapshotList.Whole;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.snapshot.SnapshotFiles;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

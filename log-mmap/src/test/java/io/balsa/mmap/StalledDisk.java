@@ -10,8 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+
 /** A disk whose forces stall, fail, or run out of space when a test says so. */
-final class StalledDisk extends PlainDisk {
+public final class StalledDisk extends PlainDisk {
     private static final long DEADLINE_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
     private final Set<FileChannel> segments = ConcurrentHashMap.newKeySet();
@@ -26,22 +29,22 @@ final class StalledDisk extends PlainDisk {
     private int givenBack;
 
     /** From now on forces do not return before {@link #goOn()}. */
-    synchronized void stall() {
+    public synchronized void stall() {
         stalled = true;
     }
 
-    synchronized void goOn() {
+    public synchronized void goOn() {
         stalled = false;
         notifyAll();
     }
 
     /** Waits until a force of records stalls. */
-    synchronized void awaitHeld() {
+    public synchronized void awaitHeld() {
         await(() -> held > 0);
     }
 
     /** Lets the one force of records that stalls return, and waits until the next one stalls. */
-    synchronized void letOneThrough() {
+    public synchronized void letOneThrough() {
         letThrough = 1;
         notifyAll();
         await(() -> letThrough == 0 && held > 0);
@@ -63,12 +66,12 @@ final class StalledDisk extends PlainDisk {
     }
 
     /** After {@code forces} more every force fails. */
-    synchronized void failAfter(int forces) {
+    public synchronized void failAfter(int forces) {
         forcesLeft = forces;
     }
 
     /** Whether there is no space for another segment. */
-    synchronized void full(boolean isFull) {
+    public synchronized void full(boolean isFull) {
         full = isFull;
     }
 
@@ -105,7 +108,7 @@ final class StalledDisk extends PlainDisk {
     }
 
     @Override
-    void forceWritten(FileChannel channel, int from, int to) throws IOException {
+    public void forceWritten(FileChannel channel, int from, int to) throws IOException {
         awaitLetThrough(true);
         super.forceWritten(channel, from, to);
     }

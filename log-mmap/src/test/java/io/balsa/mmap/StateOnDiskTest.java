@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.recovery.Rebuild;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMark;

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.disk.Disk;
 
 /**
  * A disk that numbers what is asked of it, by whichever thread; a test may look in between, and choose one call that
  * fails.
  */
-final class StepDisk implements Disk {
+public final class StepDisk implements Disk {
     /** When the chosen call fails. */
-    enum Failure {
+    public enum Failure {
         /** Before it did anything. */
         BEFORE,
         /** Although it did what it should, or, of a transfer, the first half. */
@@ -35,7 +35,7 @@ final class StepDisk implements Disk {
 
     /** Looks before each call. */
     @FunctionalInterface
-    interface Look {
+    public interface Look {
         void before(String call);
     }
 
@@ -57,17 +57,17 @@ final class StepDisk implements Disk {
     private Failure failure = Failure.BEFORE;
     private int mostBytes = Integer.MAX_VALUE;
 
-    StepDisk() {
+    public StepDisk() {
         this(new PlainDisk());
     }
 
     /** @param base does what is asked */
-    StepDisk(PlainDisk base) {
+    public StepDisk(PlainDisk base) {
         this.base = base;
     }
 
     /** What was asked so far, in order: each call's name and the file's. */
-    synchronized List<String> calls() {
+    public synchronized List<String> calls() {
         return List.copyOf(calls);
     }
 
@@ -76,34 +76,34 @@ final class StepDisk implements Disk {
         return failed;
     }
 
-    void look(Look each) {
+    public void look(Look each) {
         look = each;
     }
 
     /** The call of this number fails, counted from 0 and from now on. */
-    synchronized void fail(int call, Failure how) {
+    public synchronized void fail(int call, Failure how) {
         failing = calls.size() + call;
         failure = how;
     }
 
     /** The next call of this name fails before it does anything. */
-    synchronized void failNext(String call) {
+    public synchronized void failNext(String call) {
         failLater(call, 0, Failure.BEFORE);
     }
 
     /** Of the calls of this name a later one fails, after so many that do not. */
-    synchronized void failLater(String call, int after, Failure how) {
+    public synchronized void failLater(String call, int after, Failure how) {
         failingCall = call;
         callsToGo = after;
         failure = how;
     }
 
-    synchronized void mend() {
+    public synchronized void mend() {
         failing = NONE;
     }
 
     /** No read or write transfers more than this. */
-    void transferAtMost(int bytes) {
+    public void transferAtMost(int bytes) {
         mostBytes = bytes;
     }
 

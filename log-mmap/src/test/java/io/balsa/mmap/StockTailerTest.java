@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.record.EntriesDecoder;
 import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.RecordHeaderDecoder;
@@ -27,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The manual's example: Chronicle Queue's own tailer reads the entries. */
-class StockTailerTest {
+public class StockTailerTest {
     private static final int LENGTH = 20_001;
 
     @TempDir
@@ -81,7 +84,7 @@ class StockTailerTest {
         assertEquals(List.of(1L), List.copyOf(read(SegmentFiles.runDirectory(dir, 1)).keySet()));
     }
 
-    static Map<Long, byte[]> read(Path run) {
+    public static Map<Long, byte[]> read(Path run) {
         Map<Long, byte[]> commands = new TreeMap<>();
         try (SingleChronicleQueue queue = ChronicleQueue.singleBuilder(run).readOnly(true)
             .rollCycle(SparseRollCycles.LARGE_HOURLY_XSPARSE).build(); ExcerptTailer tailer = queue.createTailer()) {

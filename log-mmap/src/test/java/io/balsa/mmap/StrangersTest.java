@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.balsa.mmap.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Standing;

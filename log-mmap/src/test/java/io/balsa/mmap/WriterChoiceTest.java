@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 
 import io.balsa.mmap.MmapConfig.Writer;
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.disk.ChronicleLibrary;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentSpace;
 import org.agrona.UnsafeApi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,5 +1,2 @@
-/**
- * Defines the calls that the storage makes to a disk: {@link io.balsa.mmap.disk.Disk}. Internal; embedders use
- * {@code io.balsa.mmap.MmapStorage}.
- */
+/** Holds the rules for files that Balsa's other modules share with the storage. It may change in any version. */
 package io.balsa.mmap.disk;

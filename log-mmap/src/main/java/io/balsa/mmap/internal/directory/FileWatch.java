@@ -1,0 +1,178 @@
+package io.balsa.mmap.internal.directory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentTable;
+import io.balsa.mmap.internal.snapshot.SnapshotFiles;
+import io.balsa.mmap.internal.tail.Progress;
+
+/**
+ * Ends the log when its names no longer lead to its files. An open file takes writes and forces after it has lost its
+ * name, so the log thread would go on acknowledging what no start can find.
+ *
+ * <p>It watches the directory, the lock, the vote file and the segments that are needed. It reads only their
+ * attributes, which takes no descriptor and works on a frozen volume. An error that leaves the answer open counts for
+ * nothing. Any thread; the log thread calls it only once it has met a loss.
+ */
+public final class FileWatch {
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final String GONE = "was removed, moved or hidden by a mount";
+
+    /** What a name led to. A directory is known by its device alone, since an overlay may renumber it. */
+    private record Found(Object device, Object inode, long bytes, FileTime modified) {
+        static Found at(Path path) throws IOException {
+            final Map<String, Object> read =
+                Files.readAttributes(path, "unix:dev,ino,size,isDirectory,lastModifiedTime");
+            final FileTime modified = (FileTime) read.get("lastModifiedTime");
+            return (Boolean) read.get("isDirectory") ? new Found(read.get("dev"), "directory", 0, modified)
+                : new Found(read.get("dev"), read.get("ino"), (Long) read.get("size"), modified);
+        }
+
+        boolean looksLike(Found other) {
+            return device.equals(other.device) && bytes == other.bytes && modified.equals(other.modified);
+        }
+
+        Optional<String> changeSince(Found before, long leastBytes) {
+            if (!device.equals(before.device) || !inode.equals(before.inode)) {
+                return Optional.of("was replaced or mounted over");
+            }
+            return bytes < leastBytes ? Optional.of("was cut short") : Optional.empty();
+        }
+    }
+
+    private final SegmentTable segments;
+    private final SnapshotFiles snapshots;
+    private final Progress progress;
+    /** Outermost first, so that the message names the whole loss. */
+    private final Map<Path, Found> fixed = new LinkedHashMap<>();
+    private final NavigableMap<Integer, Found> known = new TreeMap<>();
+    /** What the last look found of the segments that were complete before it. */
+    private final NavigableMap<Integer, Found> complete = new TreeMap<>();
+    private volatile int firstNeeded;
+    private volatile boolean isLost;
+    /** Of the preparer. */
+    private long dueNanos;
+
+    public FileWatch(Path dir, SegmentTable segments, SnapshotFiles snapshots, Progress progress, long nowNanos)
+        throws IOException {
+        this.segments = segments;
+        this.snapshots = snapshots;
+        this.progress = progress;
+        this.dueNanos = nowNanos + PERIOD_NANOS;
+        for (final Path path : List.of(dir, SegmentFiles.logDirectory(dir), VoteFile.path(dir),
+            DirectoryLock.path(dir))) {
+            fixed.put(path, Found.at(path));
+        }
+        noteNewSegments();
+    }
+
+    /** Lets the segments before this one go. Called by the loop thread, before the preparer is told. */
+    public void neededFrom(int segment) {
+        firstNeeded = Math.max(firstNeeded, segment);
+    }
+
+    /**
+     * Notes the segments that have begun, and looks at all files once a second. Called by the preparer.
+     *
+     * @return the nanoseconds until the next look
+     */
+    public long lookWhenDue(long nowNanos) {
+        try {
+            noteNewSegments();
+            if (nowNanos - dueNanos >= 0) {
+                dueNanos = nowNanos + PERIOD_NANOS;
+                if (look()) {
+                    snapshots.look();
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            // as for lack of memory; the preparer must go on, and looks again
+        }
+        return dueNanos - nowNanos;
+    }
+
+    /** Returns whether a loss was seen. Whatever has the log's names then is none of the log's, and must stay. */
+    public boolean isLost() {
+        return isLost;
+    }
+
+    /** Looks at all files now, poisons the log if one is lost, and returns whether all are in place. */
+    public synchronized boolean look() {
+        if (isLost) {
+            return false;
+        }
+        fixed.forEach((path, before) -> find(path, now -> now.changeSince(before, before.bytes))
+            .ifPresent(what -> lose(path, what)));
+        known.headMap(firstNeeded).clear();
+        complete.headMap(firstNeeded).clear();
+        segments.forEachFrom(firstNeeded, this::lookAtSegment);
+        return !isLost;
+    }
+
+    private synchronized void noteNewSegments() {
+        segments.forEachFrom(known.isEmpty() ? firstNeeded : known.lastKey() + 1, this::note);
+    }
+
+    private void note(int segment, Path file) {
+        try {
+            known.put(segment, Found.at(file));
+        } catch (IOException e) {
+            // the next look judges it
+        }
+    }
+
+    private void lookAtSegment(int segment, Path file) {
+        final boolean isComplete = segments.endOrMost(segment) != Integer.MAX_VALUE;
+        final Optional<String> change = find(file, now -> {
+            // FUSE, SMB and FAT may renumber a file that nobody has open.
+            final Found last = isComplete ? complete.put(segment, now) : null;
+            if (last != null && now.looksLike(last)) {
+                known.put(segment, now);
+            }
+            final Found before = known.computeIfAbsent(segment, first -> now);
+            // The unused end is cut off once the table has the end, so the table is asked last.
+            return now.changeSince(before, Math.min(before.bytes, segments.endOrMost(segment)));
+        });
+        if (segment >= firstNeeded) { // or the preparer may have freed it meanwhile
+            change.ifPresent(what -> lose(file, what));
+        }
+    }
+
+    /** Returns what has happened to a file; nothing if it is in place, or the system does not tell. */
+    private static Optional<String> find(Path path, Function<Found, Optional<String>> change) {
+        try {
+            return change.apply(Found.at(path));
+        } catch (NoSuchFileException e) {
+            return Optional.of(GONE);
+        } catch (IOException e) {
+            return liesBelowAFile(path) ? Optional.of(GONE) : Optional.empty();
+        }
+    }
+
+    /** The JDK has no exception of its own for ENOTDIR. */
+    private static boolean liesBelowAFile(Path path) {
+        return Stream.iterate(path.getParent(), Objects::nonNull, Path::getParent).anyMatch(Files::isRegularFile);
+    }
+
+    private void lose(Path path, String what) {
+        progress.poison(path + " " + what + " while this node ran: it stops, since a restart would lack what it has "
+            + "acknowledged; put the files back, or start it with BalsaNode.rebuild(true), so that its peers restore "
+            + "them", null);
+        isLost = true; // last: it ends the looks, and there may be no memory for the message
+    }
+}

@@ -1,0 +1,293 @@
+package io.balsa.mmap.internal.directory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.GuardedLogger;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes outside of the log how many of its records are durable, while it grows: a log that has fewer lost its end.
+ *
+ * <p>The notes lie behind the two slots of the {@link VoteFile}. A program that does not know them passes over them,
+ * and a rebuild, which empties the log, makes the file anew. They speak of one run: once a later one has been counted,
+ * the vote file itself says how many records that one found.
+ *
+ * <pre>
+ *   page 2     two notes, written in turn by the log thread after each force, before the records count; outlive the
+ *              process; behind them the mark of a failed force
+ *   page 3, 4  written in turn by the preparer, and forced, a second after the log has grown; outlive a power failure
+ *
+ *   0  crc32c of 4..31     4  version     8  magic     16  run     24  records     little endian
+ * </pre>
+ *
+ * <p>The log thread writes through a mapping, which costs a fault once a second: a call would change the file's time
+ * with every commit, and wait for the file system's journal now and then. Where a file system copies on write, a page
+ * of a mapping may find no space, which would end the log; there it is a call.
+ *
+ * <p>The disk surely has as many records, unless a force has failed: a disk that failed one may have lost others that
+ * it called done, as long as the page cache still has them.
+ */
+public final class LogLength implements AutoCloseable {
+    /** The pages of the vote file that hold notes. */
+    public static final int FIRST_PAGE = 2;
+    public static final int LAST_PAGE = 4;
+    /** What {@link #forceWhenDue} returns when there is nothing to force. */
+    public static final long NOTHING_DUE = Long.MAX_VALUE;
+
+    private static final System.Logger LOGGER = GuardedLogger.of(LogLength.class);
+    private static final int FORCED = FIRST_PAGE + 1;
+    private static final int MAPPED = FORCED * VoteFile.SLOT_DISTANCE;
+    /** Between the two notes of the first page. */
+    private static final int DISTANCE = 64;
+    private static final long MARK_PLACE = place(FIRST_PAGE) + 2 * DISTANCE;
+    private static final long MARK = 0x44454C49_41464C42L;
+    private static final int LENGTH = 32;
+    private static final int VERSION = 1;
+    private static final long MAGIC = 0x4854474E_454C4F4CL;
+    private static final long FORCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * What was noted last.
+     *
+     * @param records     how many the log must have at least
+     * @param forceFailed whether a force has failed since the directory was last written anew
+     */
+    public record Noted(long records, boolean forceFailed) {
+        /** How many records the disk surely has. */
+        public long proven() {
+            return forceFailed ? 0 : records;
+        }
+    }
+
+    private final VoteFile votes;
+    private final Path file;
+    private final FileChannel channel;
+    private final long run;
+    private final Disk disk;
+    private final Progress progress;
+    private final LongSupplier clock;
+
+    // Of the log thread.
+    private final ByteBuffer note = newBuffer();
+    private final CRC32C crc = new CRC32C();
+    private final UnsafeBuffer hot = new UnsafeBuffer(0, 0);
+    private @Nullable MappedByteBuffer mapped;
+    private int turn;
+    private boolean refused;
+    // Written by the log thread, read by the preparer; taken back by the preparer.
+    private volatile long records;
+    private volatile boolean grown;
+    // Of the preparer.
+    private volatile Thread preparer;
+    private final ByteBuffer forcedNote = newBuffer();
+    private final CRC32C forcedCrc = new CRC32C();
+    private boolean waiting;
+    private long grownSinceNanos;
+    private int forces;
+
+    private LogLength(VoteFile votes, Path file, FileChannel channel, Disk disk, Progress progress,
+                      LongSupplier clock) {
+        this.votes = votes;
+        this.file = file;
+        this.channel = channel;
+        this.run = votes.bootCounter();
+        this.disk = disk;
+        this.progress = progress;
+        this.clock = clock;
+    }
+
+    /** Begins the notes of the run that was counted last, and found so many records, all of them durable. */
+    public static LogLength begin(Path dir, VoteFile votes, long durableRecords, Disk disk, Progress progress,
+                                  LongSupplier clock)
+        throws IOException {
+        final Path file = VoteFile.path(dir);
+        final FileChannel channel = disk.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        try {
+            final LogLength length = new LogLength(votes, file, channel, disk, progress, clock);
+            for (int page = FIRST_PAGE; page <= LAST_PAGE; page++) {
+                length.write(place(page), length.note, length.crc, durableRecords);
+            }
+            mark(channel, 0, disk);
+            disk.force(channel, true);
+            if (disk.writesInPlace(dir)) {
+                length.mapped = disk.map(channel, MAPPED);
+                length.hot.wrap(length.mapped);
+            }
+            return length;
+        } catch (IOException | RuntimeException | Error e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Returns what the last run of a directory noted, no records where there is no note.
+     *
+     * @param run the last one that was counted
+     */
+    public static Noted noted(Path dir, long run, Disk disk) throws IOException {
+        final Path file = VoteFile.path(dir);
+        try (FileChannel channel = disk.open(file, StandardOpenOption.READ)) {
+            long records = 0;
+            for (int page = FIRST_PAGE; page <= LAST_PAGE; page++) {
+                records = Math.max(records, noted(file, channel, place(page), run, disk));
+            }
+            records = Math.max(records, noted(file, channel, place(FIRST_PAGE) + DISTANCE, run, disk));
+            final ByteBuffer mark = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            return new Noted(records,
+                VoteFile.readAt(file, channel, MARK_PLACE, mark, disk) && mark.getLong(0) == MARK);
+        }
+    }
+
+    private static long place(int page) {
+        return (long) page * VoteFile.SLOT_DISTANCE;
+    }
+
+    private static long noted(Path file, FileChannel channel, long place, long run, Disk disk) throws IOException {
+        final ByteBuffer bytes = newBuffer();
+        if (!VoteFile.readAt(file, channel, place, bytes, disk)) {
+            return 0;
+        }
+        final boolean counts = bytes.getInt(0) == crc(new CRC32C(), bytes) && bytes.getInt(4) == VERSION
+            && bytes.getLong(8) == MAGIC && bytes.getLong(16) == run;
+        return counts ? bytes.getLong(24) : 0;
+    }
+
+    /**
+     * Marks a directory in which a force has failed, until a start has written anew what the disk may lack. Like that,
+     * the mark need not outlive the page cache.
+     */
+    static void distrust(Path dir, Disk disk) {
+        final Path file = VoteFile.path(dir);
+        try (FileChannel channel = disk.open(file, StandardOpenOption.WRITE)) {
+            mark(channel, MARK, disk);
+        } catch (IOException e) {
+            LOGGER.log(System.Logger.Level.WARNING, file + ": a failed force cannot be noted: " + Causes.of(e)
+                + "; check the disk before this node is started again");
+        }
+    }
+
+    private static void mark(FileChannel channel, long mark, Disk disk) throws IOException {
+        VoteFile.write(channel, ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, mark),
+            MARK_PLACE, disk);
+    }
+
+    /** The thread that calls {@link #forceWhenDue}, to be woken. */
+    public void preparer(Thread thread) {
+        preparer = thread;
+    }
+
+    /** Notes that so many records are durable. Called by the log thread, before it tells the loop thread. */
+    public void reached(long durableRecords) {
+        records = durableRecords;
+        try {
+            writeHot(durableRecords);
+        } catch (IOException e) {
+            if (!refused) { // a full disk that copies on write
+                LOGGER.log(System.Logger.Level.WARNING, file + ": the length of the log cannot be noted: "
+                    + Causes.of(e)
+                    + "; if the log lost its end now, the next start would not notice; check the disk's space");
+            }
+            refused = true;
+        }
+        if (!grown) {
+            grown = true;
+            LockSupport.unpark(preparer);
+        }
+    }
+
+    /**
+     * Makes a note that outlives a power failure, if the log has grown and it is time. Called by the preparer.
+     *
+     * @return the nanoseconds until it is time, or {@link #NOTHING_DUE}
+     */
+    public long forceWhenDue() {
+        if (!grown || votes.hasFailed()) {
+            return NOTHING_DUE;
+        }
+        final long now = clock.getAsLong();
+        if (!waiting) {
+            waiting = true;
+            grownSinceNanos = now;
+        }
+        final long left = grownSinceNanos + FORCE_NANOS - now;
+        if (left > 0) {
+            return left;
+        }
+        waiting = false;
+        grown = false; // before the look at how far it has: what comes after that is for the next time
+        force();
+        return NOTHING_DUE;
+    }
+
+    private void force() {
+        final long place = place(FORCED + (forces++ & 1));
+        try {
+            write(place, forcedNote, forcedCrc, records);
+        } catch (IOException noSpace) {
+            return; // the log thread says so
+        }
+        try {
+            disk.force(channel, false);
+        } catch (IOException e) {
+            progress.poison(file + ": the length of the log could not be made durable: " + Causes.of(e)
+                + "; stop this node and check the disk", e);
+        }
+    }
+
+    private void writeHot(long durableRecords) throws IOException {
+        final int offset = (turn++ & 1) * DISTANCE;
+        if (mapped == null) {
+            write(place(FIRST_PAGE) + offset, note, crc, durableRecords);
+        } else {
+            fill(note, crc, durableRecords);
+            hot.putBytes(FIRST_PAGE * VoteFile.SLOT_DISTANCE + offset, note, 0, LENGTH);
+        }
+    }
+
+    private void write(long place, ByteBuffer bytes, CRC32C sum, long durableRecords) throws IOException {
+        fill(bytes, sum, durableRecords);
+        VoteFile.write(channel, bytes, place, disk);
+    }
+
+    private void fill(ByteBuffer bytes, CRC32C sum, long durableRecords) {
+        bytes.clear();
+        bytes.putInt(4, VERSION).putLong(8, MAGIC).putLong(16, run).putLong(24, durableRecords);
+        bytes.putInt(0, crc(sum, bytes));
+        bytes.clear();
+    }
+
+    private static int crc(CRC32C sum, ByteBuffer bytes) {
+        sum.reset();
+        bytes.limit(LENGTH).position(Integer.BYTES);
+        sum.update(bytes);
+        return (int) sum.getValue();
+    }
+
+    private static ByteBuffer newBuffer() {
+        return ByteBuffer.allocateDirect(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** To be called when the log thread has ended. */
+    @Override
+    public void close() throws IOException {
+        IoUtil.unmap(mapped);
+        mapped = null;
+        channel.close();
+    }
+}

@@ -1,0 +1,41 @@
+package io.balsa.mmap.internal.directory;
+
+import io.balsa.raft.spi.Levels;
+
+/**
+ * Decides whether the log may use the forms of {@link Levels#BATCHES}: records of several entries, and files that were
+ * used before. It may once that level is committed and the {@link VoteFile} says so durably.
+ */
+public final class LogLevel {
+    private final VoteFile votes;
+    private volatile boolean isCommitted;
+    private volatile boolean isReached;
+
+    public LogLevel(VoteFile votes) {
+        this.votes = votes;
+        isReached = votes.slot().allowsBatches();
+    }
+
+    /** Takes the committed level from the loop thread, and returns whether the log thread has to {@link #reach} it. */
+    public boolean commit(int level) {
+        if (level >= Levels.BATCHES) {
+            isCommitted = true;
+        }
+        return isDue();
+    }
+
+    public boolean isDue() {
+        return isCommitted && !isReached;
+    }
+
+    /** Marks the directory. Called by the log thread. */
+    public void reach() {
+        votes.allowBatches();
+        isReached = true;
+    }
+
+    /** Returns whether the new forms may be used. Any thread. */
+    public boolean isReached() {
+        return isReached;
+    }
+}

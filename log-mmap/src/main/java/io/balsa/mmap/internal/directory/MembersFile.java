@@ -1,0 +1,135 @@
+package io.balsa.mmap.internal.directory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Says in the file {@code members} what a server's directory knows of the members while neither log nor snapshot names
+ * them. It has one of two forms:
+ * <ul>
+ * <li>{@code 0,1,2}: the ids of the members that the directory was made for. A server that counted majorities of
+ * another set could elect a leader, and commit, without any member that saw what the former set committed (thesis
+ * §4.1), so a start with other ids is refused. Addresses may change.
+ * <li>a line {@code 0=10.0.0.1:9000} for each member: where they were when the directory was emptied to be rebuilt. The
+ * group's log names its members, and the server is sent that before it may vote, so no ids are refused.
+ * </ul>
+ */
+public final class MembersFile {
+    private static final String NAME = "members";
+    private static final String UNFINISHED_NAME = "members.new";
+    // Possessive: the matcher would recurse for every repetition that it may have to give back.
+    private static final String IDS = "\\d++(?:,\\d++)*+\n";
+    private static final String ADDRESSES = "(?:\\d{1,5}=.*+\n)++";
+    private static final int LONGEST = 1 << 16;
+
+    private MembersFile() {
+    }
+
+    public static Path path(Path dir) {
+        return dir.resolve(NAME);
+    }
+
+    /**
+     * Refuses a set of ids that differs from the one that the directory was made for. Where there is no file, this
+     * writes one: the directory was just formatted, or is older than such files.
+     */
+    public static void requireFounders(Path dir, Set<Integer> ids, Disk disk) {
+        final String given = new TreeSet<>(ids).stream().map(String::valueOf).collect(Collectors.joining(",")) + "\n";
+        final Path file = path(dir);
+        try {
+            final String kept = read(file, disk);
+            if (kept.matches(ADDRESSES)) {
+                return;
+            }
+            if (!kept.matches(IDS)) {
+                throw new RaftException(file + " is damaged; remove it if the cluster's member ids were always "
+                    + given.strip());
+            }
+            if (!kept.equals(given)) {
+                throw new RaftException("directory " + dir + " was made for the members " + kept.strip() + ", not for "
+                    + given.strip()
+                    + "; name the same ids again, their addresses may differ, and add or remove members "
+                    + "while the group runs");
+            }
+        } catch (NoSuchFileException e) {
+            write(dir, given, disk);
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    /** Remembers where the members are, in place of the ids that the directory was made for. */
+    public static void keepAddresses(Path dir, Membership membership, Disk disk) {
+        write(dir, membership.members().stream().map(member -> member.id() + "=" + member.address() + "\n")
+            .collect(Collectors.joining()), disk);
+    }
+
+    /** Returns what {@link #keepAddresses} has kept, by id; empty where it kept nothing. */
+    public static SortedMap<Integer, String> addresses(Path dir, Disk disk) {
+        final SortedMap<Integer, String> addresses = new TreeMap<>();
+        try {
+            final String kept = read(path(dir), disk);
+            if (kept.matches(ADDRESSES)) {
+                for (final String line : kept.split("\n")) {
+                    final int equals = line.indexOf('=');
+                    addresses.put(Integer.valueOf(line.substring(0, equals)), line.substring(equals + 1));
+                }
+            }
+            return addresses;
+        } catch (NoSuchFileException e) {
+            return addresses;
+        } catch (IOException e) {
+            throw unreadable(path(dir), e);
+        }
+    }
+
+    private static RaftException unreadable(Path file, IOException e) {
+        return new RaftException(file + " cannot be read: " + Causes.of(e)
+            + "; check the disk's health and the file's rights", e);
+    }
+
+    private static String read(Path file, Disk disk) throws IOException {
+        try (FileChannel channel = disk.open(file, StandardOpenOption.READ)) {
+            final ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(LONGEST, channel.size()));
+            while (bytes.hasRemaining() && disk.read(channel, bytes, bytes.position()) >= 0) {
+                // until the end of the file
+            }
+            return new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** All or nothing, durably: the name appears when the content is on disk. */
+    private static void write(Path dir, String content, Disk disk) {
+        final Path unfinished = dir.resolve(UNFINISHED_NAME);
+        try {
+            try (FileChannel channel = disk.open(unfinished, StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                final ByteBuffer bytes = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
+                while (bytes.hasRemaining()) {
+                    disk.write(channel, bytes, bytes.position());
+                }
+                disk.force(channel, true);
+            }
+            disk.rename(unfinished, path(dir));
+            disk.forceDirectory(dir);
+        } catch (IOException e) {
+            throw new RaftException("directory " + dir + " cannot be written: " + Causes.of(e)
+                + "; check the disk's space, health and rights", e);
+        }
+    }
+}

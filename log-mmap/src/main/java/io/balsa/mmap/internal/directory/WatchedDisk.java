@@ -1,0 +1,70 @@
+package io.balsa.mmap.internal.directory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.ForwardingDisk;
+import io.balsa.raft.spi.Threads;
+
+/**
+ * Marks a node's directory as soon as a force fails, whichever file it is for and whatever becomes of the process: it
+ * is one disk, and may lack what it called done before as well.
+ */
+public final class WatchedDisk extends ForwardingDisk {
+    private final Path dir;
+    private final Disk disk;
+
+    public WatchedDisk(Path dir, Disk disk) {
+        super(disk);
+        this.dir = dir;
+        this.disk = disk;
+    }
+
+    @Override
+    public void force(FileChannel channel, boolean metaData) throws IOException {
+        try {
+            super.force(channel, metaData);
+        } catch (IOException | RuntimeException | Error e) {
+            failed();
+            throw e;
+        }
+    }
+
+    @Override
+    public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
+        try {
+            super.forcePart(channel, mapped, from, to);
+        } catch (IOException | RuntimeException | Error e) {
+            failed();
+            throw e;
+        }
+    }
+
+    @Override
+    public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
+        try {
+            return super.writeForced(channel, source, position);
+        } catch (IOException | RuntimeException | Error e) {
+            failed();
+            throw e;
+        }
+    }
+
+    @Override
+    public void forceDirectory(Path directory) throws IOException {
+        try {
+            super.forceDirectory(directory);
+        } catch (IOException | RuntimeException | Error e) {
+            failed();
+            throw e;
+        }
+    }
+
+    private void failed() {
+        Threads.uninterrupted(() -> LogLength.distrust(dir, disk));
+    }
+}

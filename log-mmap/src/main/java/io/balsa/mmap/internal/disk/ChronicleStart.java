@@ -1,0 +1,87 @@
+package io.balsa.mmap.internal.disk;
+
+import java.security.PrivilegedAction;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.balsa.raft.spi.Threads;
+
+/** Initialises Chronicle's shared classes once, on a thread that inherits nothing from the caller. */
+public final class ChronicleStart {
+    /** The classes whose initialisation touches the whole JVM. */
+    private static final List<String> SHARED_CLASSES = List.of(
+        "net.openhft.chronicle.core.Jvm",
+        "net.openhft.chronicle.core.OS", // keeps an exception, and with it the classes on the stack
+        "net.openhft.chronicle.core.internal.announcer.InternalAnnouncer",
+        "net.openhft.chronicle.core.io.BackgroundResourceReleaser",
+        "net.openhft.chronicle.threads.DiskSpaceMonitor");
+    /** Read once by Chronicle's classes, and set for so long only. A value of the embedder's is kept. */
+    private static final Map<String, String> SETTINGS = Map.of(
+        // Otherwise a file of this name in the class path, the working folder or its parent becomes system properties.
+        "system.properties", "/dev/null",
+        "chronicle.announcer.disable", "true");
+
+    private static boolean isStarted;
+
+    private ChronicleStart() {
+    }
+
+    /** Ends Chronicle's threads, if a log has started them. */
+    public static synchronized void stop() {
+        if (isStarted) {
+            Threads.uninterrupted(ChronicleLibrary::stopThreads);
+        }
+    }
+
+    /** Returns when the classes are initialised, and throws the {@link Error} of one that fails. */
+    public static synchronized void start() {
+        if (isStarted) {
+            return;
+        }
+        final AtomicReference<Throwable> failure = new AtomicReference<>();
+        final Thread thread = detached(ChronicleStart::initialise);
+        thread.setUncaughtExceptionHandler((ended, thrown) -> failure.set(thrown));
+        thread.start();
+        Threads.join(thread);
+        if (failure.get() != null) {
+            throw failure.get() instanceof Error error ? error : new ExceptionInInitializerError(failure.get());
+        }
+        isStarted = true;
+    }
+
+    /** Makes a thread that inherits nothing from the caller. */
+    @SuppressWarnings("removal") // up to JDK 23, only this call keeps the callers' class loaders out of a new thread
+    private static Thread detached(Runnable task) {
+        final PrivilegedAction<Thread> making = () -> new Thread(topGroup(), task, "balsa-chronicle-start", 0, false);
+        final Thread thread = java.security.AccessController.doPrivileged(making);
+        thread.setContextClassLoader(ChronicleStart.class.getClassLoader());
+        return thread;
+    }
+
+    private static ThreadGroup topGroup() {
+        ThreadGroup group = Thread.currentThread().getThreadGroup();
+        while (group.getParent() != null) {
+            group = group.getParent();
+        }
+        return group;
+    }
+
+    private static void initialise() {
+        final List<String> ours = SETTINGS.keySet().stream().filter(name -> System.getProperty(name) == null).toList();
+        ours.forEach(name -> System.setProperty(name, SETTINGS.get(name)));
+        try {
+            SHARED_CLASSES.forEach(ChronicleStart::initialise);
+        } finally {
+            ours.forEach(System::clearProperty);
+        }
+    }
+
+    private static void initialise(String className) {
+        try {
+            Class.forName(className);
+        } catch (ClassNotFoundException otherVersion) {
+            // a release without the class has nothing of it to start
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.balsa.mmap.internal.disk;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+import io.balsa.mmap.disk.Mounts;
+import io.balsa.mmap.disk.OwnerOnly;
+
+/**
+ * Does what may fail on a real disk, so that a test can make it fail. Not among it is what Chronicle Queue does itself:
+ * it maps a segment that was allocated here, names it, and stores into it.
+ */
+public interface Disk {
+    /** File systems that never write over what a file holds. */
+    Set<String> COPYING = Set.of("btrfs", "zfs", "bcachefs", "f2fs", "nilfs2", "apfs");
+
+    void force(FileChannel channel, boolean metaData) throws IOException;
+
+    /** Maps the first {@code bytes} bytes of a file, to force parts of them. */
+    default MappedByteBuffer map(FileChannel channel, long bytes) throws IOException {
+        return channel.map(FileChannel.MapMode.READ_WRITE, 0, bytes);
+    }
+
+    /**
+     * Makes a part of a mapped file durable, and the pages at its ends as a whole, whoever wrote to it and how; as
+     * surely as {@link #force} without metadata does the whole file.
+     */
+    default void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
+        try {
+            mapped.force(from, to - from);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /**
+     * Makes pages of a mapped file writable by a call, in place of a fault for each. The call reports a page that
+     * cannot be read or has no space, where a fault may end the process.
+     *
+     * @param mapping the address of the file's first byte
+     * @return false where the system has no such call, so that nothing is known of the pages
+     * @throws IOException where a store would fault
+     */
+    default boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+        return false;
+    }
+
+    /** Returns whether a file may be written over: it has one name only, and this process does not map it. */
+    default boolean isUnshared(Path file) throws IOException {
+        return false;
+    }
+
+    /**
+     * As {@link #preallocate}, for a file that keeps its blocks and their bytes. None of it is cached afterwards.
+     *
+     * @throws IOException where the file cannot have all that space for itself
+     */
+    default void reallocate(Path file, long bytes) throws IOException {
+        throw new IOException(file + ": cannot be allocated again on this disk");
+    }
+
+    /** Makes {@code file} occupy {@code bytes} bytes, so that writing to them cannot fail for lack of space. */
+    void preallocate(Path file, long bytes) throws IOException;
+
+    /** How many bytes more would fit where {@code file} lies, as far as the file system knows. */
+    default long usableBytes(Path file) throws IOException {
+        return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
+    }
+
+    /**
+     * As {@link #preallocate}, but takes nothing where there is not enough: an attempt that fails takes all there is
+     * while it lasts, and so from whoever could make room.
+     */
+    default void preallocateIfRoom(Path file, long bytes) throws IOException {
+        final long usable = usableBytes(file);
+        if (usable < bytes) {
+            throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + usable + " are free");
+        }
+        preallocate(file, bytes);
+    }
+
+    /** A file that is made by this is its owner's alone, as is a directory that is made here. */
+    default FileChannel open(Path file, OpenOption... options) throws IOException {
+        return OwnerOnly.open(file, options);
+    }
+
+    /** As {@link FileChannel#read(ByteBuffer, long)}. */
+    default int read(FileChannel channel, ByteBuffer target, long position) throws IOException {
+        return channel.read(target, position);
+    }
+
+    /** As {@link FileChannel#write(ByteBuffer, long)}: may write a part only. */
+    default int write(FileChannel channel, ByteBuffer source, long position) throws IOException {
+        return channel.write(source, position);
+    }
+
+    /**
+     * Writes to a place in a file, may write a part only, and makes that durable as surely as {@link #force} without
+     * metadata does. What a failed call was to write may be lost, or durable, or look as if it were.
+     *
+     * @param channel opened with {@link StandardOpenOption#DSYNC}
+     */
+    default int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
+        return channel.write(source, position);
+    }
+
+    /**
+     * Writes zeros where a record is to come later, one page at a time: of several the page cache would make one large
+     * folio, and each force of a record in it would write all of that.
+     */
+    default void zero(FileChannel channel, ByteBuffer zeros, long position) throws IOException {
+        while (zeros.hasRemaining()) {
+            channel.write(zeros, position + zeros.position());
+        }
+    }
+
+    /** Returns the type of the file system that a directory lies on, as the mount table names it. */
+    default String fileSystem(Path directory) throws IOException {
+        return Mounts.typeOf(directory);
+    }
+
+    /** Whether what is written over takes no space: not so where a file system copies on write. */
+    default boolean writesInPlace(Path directory) throws IOException {
+        return !COPYING.contains(fileSystem(directory));
+    }
+
+    /** As {@link FileChannel#truncate(long)}. */
+    default void truncate(FileChannel channel, long length) throws IOException {
+        channel.truncate(length);
+    }
+
+    /** Gives a file another name in one step; durable once the directory is forced. */
+    default void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Lets go of the space of all whole pages between two places in a file, where there are zeros from now on. */
+    void giveBack(Path file, long from, long to) throws IOException;
+
+    /** Deletes a file or an empty directory, and returns whether there was one. */
+    default boolean delete(Path file) throws IOException {
+        return Files.deleteIfExists(file);
+    }
+
+    /** Makes a directory that must not be there yet; durable once the one it lies in is forced. */
+    default void createDirectory(Path directory) throws IOException {
+        OwnerOnly.createDirectory(directory);
+    }
+
+    /** Makes a directory, with those it lies in, where there is none. */
+    default void createDirectories(Path directory) throws IOException {
+        OwnerOnly.createDirectories(directory);
+    }
+
+    /** What lies in a directory under names that match {@code glob}, in no order. */
+    default List<Path> list(Path directory, String glob) throws IOException {
+        return filesIn(directory, glob);
+    }
+
+    /** As {@link #list}, of the file system itself. */
+    static List<Path> filesIn(Path directory, String glob) throws IOException {
+        final List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+            files.forEach(found::add);
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return found;
+    }
+
+    /** Makes created, renamed and deleted names durable: a forced file whose name is lost is lost. */
+    default void forceDirectory(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.balsa.mmap.internal.disk;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import org.agrona.BitUtil;
+
+/** Takes and returns the space of files, for which the JDK has no calls. */
+public final class FileSpace {
+    /** The unit in which space is taken and returned. */
+    public static final int PAGE = 4096;
+
+    // FALLOC_FL_PUNCH_HOLE and FALLOC_FL_KEEP_SIZE
+    private static final int PUNCH_HOLE = 3;
+    private static final int UNSHARE_RANGE = 0x40;
+    private static final Path MAPPINGS = Path.of("/proc/self/maps");
+    private static final Set<String> RESERVING = Set.of("ext4", "xfs", "tmpfs");
+
+    private FileSpace() {
+    }
+
+    /** Whether segments get their space ahead. Without its native part the library allocates nothing. */
+    public static boolean canAllocate() {
+        return Platform.CURRENT == Platform.LINUX && ChronicleLibrary.hasNativePart();
+    }
+
+    /** Returns whether this type of file system is known to reserve the space of a file that was allocated. */
+    public static boolean isReservedOn(String fileSystem) {
+        return RESERVING.contains(fileSystem);
+    }
+
+    /** Makes an empty file occupy {@code bytes} bytes. */
+    static void allocate(Path file, long bytes) throws IOException {
+        if (ChronicleLibrary.fallocate(file, 0, 0, bytes) && Files.size(file) >= bytes) {
+            return;
+        }
+        // The library tries several calls and keeps the error of the last, which is not the one that matters.
+        final long free = freeSpace(file);
+        if (free < bytes) {
+            throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + free + " are free");
+        }
+        // The C library or the file system lacks the call. Zeros take the space as surely.
+        try (RandomAccessFile zeroed = new RandomAccessFile(file.toFile(), "rw")) {
+            final byte[] page = new byte[PAGE];
+            for (long at = 0; at < bytes; at += PAGE) {
+                zeroed.write(page, 0, (int) Math.min(PAGE, bytes - at));
+            }
+        }
+    }
+
+    /** As {@link Disk#isUnshared}; false where the system does not say. */
+    static boolean isUnshared(Path file) throws IOException {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(MAPPINGS) || !hasOneLink(file)) {
+            return false;
+        }
+        ChronicleLibrary.releaseSegments();
+        final String inode = " " + Long.toUnsignedString((long) Files.getAttribute(file, "unix:ino")) + " ";
+        final String name = "/" + file.getFileName();
+        try (Stream<String> mappings = Files.lines(MAPPINGS, StandardCharsets.ISO_8859_1)) {
+            return mappings.noneMatch(mapping -> mapping.endsWith(name) && mapping.contains(inode));
+        }
+    }
+
+    private static boolean hasOneLink(Path file) throws IOException {
+        return (int) Files.getAttribute(file, "unix:nlink") == 1;
+    }
+
+    /**
+     * As {@link Disk#reallocate}. The cache goes because it holds large folios, and a force writes each as a whole.
+     *
+     * @param mayShareBlocks whether a copy by reflink may hold the file's blocks too; it then gets blocks of its own
+     */
+    static void reallocate(Path file, long bytes, boolean mayShareBlocks) throws IOException {
+        if (!ChronicleLibrary.fallocate(file, 0, 0, bytes) || Files.size(file) < bytes
+            || (mayShareBlocks && !ChronicleLibrary.fallocate(file, UNSHARE_RANGE, 0, bytes))) {
+            throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + freeSpace(file) + " are free");
+        }
+        ChronicleLibrary.dropCache(file);
+    }
+
+    /** As {@link Disk#giveBack}; does nothing where the system cannot do it, or the file is a copy's as well. */
+    static void giveBack(Path file, long from, long to) throws IOException {
+        final long start = BitUtil.align(from, (long) PAGE);
+        final long length = to / PAGE * PAGE - start;
+        if (length > 0 && hasOneLink(file)) {
+            ChronicleLibrary.fallocate(file, PUNCH_HOLE, start, length);
+        }
+    }
+
+    /** Makes an empty file a sparse one of {@code bytes} bytes, if twice as many are free. */
+    static void reserveByFreeSpace(Path file, long bytes) throws IOException {
+        final long free = freeSpace(file);
+        if (free < 2 * bytes) {
+            throw new IOException(file + ": " + free + " bytes free, " + 2 * bytes + " needed");
+        }
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength(bytes);
+        }
+    }
+
+    private static long freeSpace(Path file) throws IOException {
+        return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
+    }
+}

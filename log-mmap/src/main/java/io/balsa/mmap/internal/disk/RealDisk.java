@@ -1,0 +1,78 @@
+package io.balsa.mmap.internal.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.balsa.mmap.disk.OwnerOnly;
+
+/** Uses the disk of this machine, with the calls that its {@link Platform} needs. */
+public class RealDisk implements Disk {
+    public static final Disk REAL = new RealDisk(Platform.CURRENT);
+
+    private final boolean linux;
+
+    RealDisk(Platform platform) {
+        linux = platform == Platform.LINUX;
+    }
+
+    @Override
+    public void force(FileChannel channel, boolean metaData) throws IOException {
+        channel.force(metaData);
+    }
+
+    @Override
+    public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
+        Disk.super.forcePart(channel, mapped, from, to);
+        emptyDriveCache(channel);
+    }
+
+    @Override
+    public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
+        final int written = Disk.super.writeForced(channel, source, position);
+        emptyDriveCache(channel);
+        return written;
+    }
+
+    private void emptyDriveCache(FileChannel channel) throws IOException {
+        if (!linux) {
+            force(channel, false);
+        }
+    }
+
+    @Override
+    public void preallocate(Path file, long bytes) throws IOException {
+        Files.deleteIfExists(file);
+        OwnerOnly.createFile(file);
+        if (linux && FileSpace.canAllocate()) {
+            FileSpace.allocate(file, bytes);
+        } else {
+            FileSpace.reserveByFreeSpace(file, bytes);
+        }
+    }
+
+    @Override
+    public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
+        return linux && ChronicleLibrary.mapPages(mapping, from, to);
+    }
+
+    @Override
+    public boolean isUnshared(Path file) throws IOException {
+        return linux && FileSpace.canAllocate() && FileSpace.isUnshared(file);
+    }
+
+    @Override
+    public void reallocate(Path file, long bytes) throws IOException {
+        FileSpace.reallocate(file, bytes, "xfs".equals(fileSystem(file.getParent())));
+    }
+
+    @Override
+    public void giveBack(Path file, long from, long to) throws IOException {
+        if (linux && FileSpace.canAllocate()) {
+            FileSpace.giveBack(file, from, to);
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.balsa.mmap.internal.log;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.function.IntFunction;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.segment.IndexMap;
+import io.balsa.mmap.internal.segment.RecordBodies;
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentSpace;
+import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.segment.UnreadableException;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftLog.EntryConsumer;
+import io.balsa.raft.spi.StorageException;
+
+/**
+ * Reads entries that are no longer in memory from the segments, and verifies each record. Keeps a few windows into the
+ * files open and remembers where the last few reads ended, so that followers which catch up side by side read on in
+ * sequence.
+ *
+ * <p>Belongs to the loop thread.
+ */
+public final class ColdReader implements AutoCloseable {
+    private static final int VIEWS = 8;
+    private static final int CURSORS = 8;
+    private static final long NO_INDEX = -1;
+
+    private final IndexMap indexMap;
+    private final IntFunction<Path> fileOf;
+    private final long storeId;
+    private final Disk disk;
+    private final SegmentView[] views = new SegmentView[VIEWS];
+    private final long[] lastUse = new long[VIEWS];
+    private long uses;
+    private final long[] cursorIndex = new long[CURSORS];
+    private final long[] cursorLocation = new long[CURSORS];
+    private int nextCursor;
+
+    // Where the walk stands.
+    private long index;
+    private int anchor;
+    private int payload;
+    private int nextWord;
+    private final RecordEntries entries = new RecordEntries();
+    private SegmentView view;
+
+    /** @param fileOf names the file of a segment */
+    public ColdReader(IndexMap indexMap, IntFunction<Path> fileOf, long storeId, Disk disk) {
+        this.indexMap = indexMap;
+        this.fileOf = fileOf;
+        this.storeId = storeId;
+        this.disk = disk;
+        forgetCursors();
+    }
+
+    /**
+     * As {@link io.balsa.raft.spi.RaftLog#read}, for entries in the index map.
+     *
+     * @throws StorageException when the disk does not give one of them
+     */
+    public long read(long firstIndex, long lastIndex, EntryConsumer consumer) {
+        try {
+            return walk(firstIndex, lastIndex, consumer);
+        } catch (UnreadableException e) {
+            throw new StorageException("entry " + index + ": " + e.getMessage(), e);
+        }
+    }
+
+    private long walk(long firstIndex, long lastIndex, EntryConsumer consumer) {
+        anchor = indexMap.anchorBefore(firstIndex);
+        final int cursor = cursorBefore(firstIndex);
+        if (cursor >= 0 && indexMap.anchorIndex(anchor) < firstIndex) {
+            begin(cursorIndex[cursor], cursorLocation[cursor]);
+        } else {
+            begin(indexMap.anchorIndex(anchor), indexMap.anchorLocation(anchor));
+        }
+        while (index < firstIndex) {
+            step();
+        }
+        long consumed = firstIndex - 1;
+        while (consumer.onEntry(index, entries.term(), entries.kind(), view.buffer(), entries.offset(),
+            entries.length())) {
+            consumed = index;
+            if (index == lastIndex) {
+                break;
+            }
+            step();
+        }
+        remember(cursor, index, IndexMap.location(view.segment(), payload));
+        return consumed;
+    }
+
+    /** To be called when entries were truncated: what lies behind a cursor may have changed. */
+    void forgetCursors() {
+        Arrays.fill(cursorIndex, NO_INDEX);
+    }
+
+    /** Lets go of the segments before this one: a file that is open keeps its space when it is deleted. */
+    void dropBefore(int segment) {
+        forgetCursors();
+        for (int i = 0; i < VIEWS; i++) {
+            if (views[i] != null && views[i].segment() < segment) {
+                views[i].close();
+                views[i] = null;
+                lastUse[i] = 0;
+            }
+        }
+    }
+
+    private void step() {
+        index++;
+        if (anchor + 1 < indexMap.size() && indexMap.anchorIndex(anchor + 1) == index) {
+            anchor++;
+            go(indexMap.anchorLocation(anchor));
+        } else if (!entries.next()) {
+            enterNext();
+        }
+    }
+
+    private void begin(long atIndex, long location) {
+        index = atIndex;
+        payload = IndexMap.payload(location);
+        view = viewOf(IndexMap.segment(location));
+        enter();
+    }
+
+    /** Walks on, with the same window as long as it is the same segment. */
+    private void go(long location) {
+        if (location == IndexMap.location(view.segment(), payload) && entries.next()) {
+            return;
+        }
+        payload = IndexMap.payload(location);
+        if (view.segment() != IndexMap.segment(location)) {
+            view = viewOf(IndexMap.segment(location));
+        }
+        enter();
+    }
+
+    private void enter() {
+        if (!findEntry()) {
+            view.lookAgain(); // what the window holds may be older than the entry
+            if (!findEntry()) {
+                throw damaged(problem());
+            }
+        }
+    }
+
+    private void enterNext() {
+        payload = view.payloadFrom(nextWord);
+        if (payload == SegmentView.NONE || !findEntry()) {
+            view.lookAgain();
+            payload = view.payloadFrom(nextWord);
+            if (payload == SegmentView.NONE) {
+                payload = nextWord + SegmentView.WORD;
+                throw damaged("the file ends before it");
+            }
+            enter();
+        }
+    }
+
+    /** Verifies the record at {@link #payload}, and goes to the entry {@link #index} if that lies in it. */
+    private boolean findEntry() {
+        if (!view.isRecord(payload) || !isHeaderOfEntries()
+            || !RecordBodies.isWellFormed(view.buffer(), view.at(payload))) {
+            return false;
+        }
+        entries.wrap(view.buffer(), view.at(payload));
+        if (index < entries.index() || index > entries.lastIndex()) {
+            return false;
+        }
+        while (entries.index() < index) {
+            entries.next();
+        }
+        nextWord = SegmentSpace.fileEnd(payload + (int) Records.recordLength(view.buffer(), view.at(payload)));
+        return true;
+    }
+
+    /** The tag tells this segment's records from those of the file's former use, which may have the same indexes. */
+    private boolean isHeaderOfEntries() {
+        final int record = view.at(payload);
+        return Records.storedTag(view.buffer(), record) == Records.storeTag(storeId, view.segment())
+            && RecordEntries.areIn(view.buffer(), record);
+    }
+
+    private String problem() {
+        if (!view.fits(payload) || view.isRecord(payload) || !isHeaderOfEntries()) {
+            return "no entry where it was written";
+        }
+        final int expected = view.computedCrc(payload);
+        return String.format(Locale.ROOT, "checksum %08x, expected %08x",
+            Records.storedCrc(view.buffer(), view.at(payload)), expected);
+    }
+
+    private int cursorBefore(long firstIndex) {
+        for (int i = 0; i < CURSORS; i++) {
+            if (cursorIndex[i] == firstIndex - 1 || cursorIndex[i] == firstIndex) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private void remember(int cursor, long atIndex, long location) {
+        final int slot = cursor >= 0 ? cursor : nextCursor++ % CURSORS;
+        cursorIndex[slot] = atIndex;
+        cursorLocation[slot] = location;
+    }
+
+    /** The window that holds {@link #payload}, or a new one for the one that was used least recently. */
+    private SegmentView viewOf(int segment) {
+        uses++;
+        int victim = 0;
+        for (int i = 0; i < VIEWS; i++) {
+            if (views[i] != null && views[i].segment() == segment && views[i].isInWindow(payload)) {
+                lastUse[i] = uses;
+                return views[i];
+            }
+            if (lastUse[i] < lastUse[victim]) {
+                victim = i;
+            }
+        }
+        final Path file = fileOf.apply(segment);
+        final SegmentView opened;
+        try {
+            opened = SegmentView.open(file, segment, disk);
+        } catch (IOException e) {
+            throw new StorageException(file + ": cannot be read: " + Causes.of(e)
+                + "; stop this node and check the disk", e);
+        }
+        if (views[victim] != null) {
+            views[victim].close();
+        }
+        views[victim] = opened;
+        lastUse[victim] = uses;
+        return opened;
+    }
+
+    private LogCorruptException damaged(String what) {
+        return new LogCorruptException("entry " + index + " in " + view.file() + " at " + payload + ": " + what
+            + "; stop this node and start it with BalsaNode.rebuild(true)");
+    }
+
+    @Override
+    public void close() {
+        for (int i = 0; i < VIEWS; i++) {
+            if (views[i] != null) {
+                views[i].close();
+                views[i] = null;
+            }
+        }
+    }
+}

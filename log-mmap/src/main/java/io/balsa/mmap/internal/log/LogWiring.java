@@ -1,0 +1,120 @@
+package io.balsa.mmap.internal.log;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.internal.directory.FileWatch;
+import io.balsa.mmap.internal.directory.LogLength;
+import io.balsa.mmap.internal.directory.LogLevel;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.SpareSpace;
+import io.balsa.mmap.internal.recovery.Housekeeping;
+import io.balsa.mmap.internal.recovery.Recovered;
+import io.balsa.mmap.internal.recovery.Recovery;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.snapshot.SnapshotFiles;
+import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.mmap.internal.tail.Tail;
+import io.balsa.mmap.internal.writer.DirectoryForces;
+import io.balsa.mmap.internal.writer.Journal;
+import io.balsa.mmap.internal.writer.LogWriter;
+import io.balsa.mmap.internal.writer.SegmentPreparer;
+import io.balsa.mmap.internal.writer.SegmentReuse;
+import io.balsa.mmap.internal.writer.WriterIdle;
+import io.balsa.mmap.internal.writer.ZeroedAhead;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.ThreadOptions;
+
+/** Recovers the log of a locked directory, connects its parts and starts its threads. */
+public final class LogWiring {
+    /** Each time, the page cache has dropped something more that the disk never had. */
+    private static final int MOST_READS = 100;
+
+    private LogWiring() {
+    }
+
+    /** Returns the running log, which writes to a new run. */
+    public static MmapRaftLog open(Path dir, String group, MmapConfig config, ThreadOptions logThread,
+                                   VoteFile votes, SnapshotFiles snapshots, SpareSpace disk)
+        throws IOException {
+        final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
+        final Recovered recovered = findings.recovered();
+        Housekeeping.force(dir, findings, disk);
+        if (votes.identity().durability() == Durability.MEMORY_QUORUM && !findings.endsWithCleanStop()) {
+            votes.distrust(); // before anything goes by which this would be seen
+        }
+        // Before anything is removed: the number promised must never be more than a crash right now would leave.
+        votes.raiseBoot(recovered.lastRecordSeq());
+        final Progress progress = new Progress();
+        // At once: a start that fails later, on a full disk, must not leave the next to write the whole log anew.
+        final LogLength length =
+            LogLength.begin(dir, votes, recovered.lastRecordSeq(), disk, progress, System::nanoTime);
+        try {
+            Housekeeping.tidy(dir, findings, disk);
+            final Path runDirectory = SegmentFiles.runDirectory(dir, votes.bootCounter());
+            disk.createDirectory(runDirectory);
+            disk.forceDirectory(SegmentFiles.logDirectory(dir));
+            final FileWatch watch = new FileWatch(dir, recovered.segments(), snapshots, progress, System.nanoTime());
+            return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
+                progress, length, new LogLevel(votes), watch, logThread, disk);
+        } catch (IOException | RuntimeException | Error e) {
+            length.close();
+            throw e;
+        }
+    }
+
+    private static Recovery.Findings readAndWriteAnew(Path dir, VoteFile votes, Disk disk) throws IOException {
+        for (int attempt = 0; attempt < MOST_READS; attempt++) {
+            final Recovery.Findings findings = Recovery.scan(dir, votes.slot(), disk);
+            if (Housekeeping.writeAnew(findings, disk)) {
+                return findings;
+            }
+        }
+        throw new IOException(SegmentFiles.logDirectory(dir) + " holds something else each time it is read");
+    }
+
+    private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
+                                     Recovered recovered, Progress progress, LogLength length, LogLevel level,
+                                     FileWatch watch, ThreadOptions logThread, SpareSpace disk)
+        throws IOException {
+        final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"));
+        final int firstSegment = recovered.lastSegment() + 1;
+        final Tail tail = TailGrowth.firstTail(config);
+        final DirectoryForces directories = new DirectoryForces(disk, progress);
+        final ZeroedAhead zeros = new ZeroedAhead(disk, progress, config.segmentBytes(),
+            disk.writesInPlace(runDirectory), System::nanoTime);
+        final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
+        final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
+            zeros, length, directories, reuse, watch, name + "-log-preparer");
+        preparer.start(firstSegment);
+        LogWriter writer = null;
+        Journal journal = null;
+        try {
+            disk.keep(runDirectory);
+            journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
+            writer = new LogWriter(identity, runDirectory, config, MmapRaftLog.maxRecordLength(config), tail, progress,
+                journal, preparer, disk, zeros, length, directories, recovered, idle, level);
+            writer.begin();
+            final ColdReader coldReader =
+                new ColdReader(recovered.indexMap(), recovered.segments()::file, identity.storeId(), disk);
+            final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, preparer,
+                coldReader, identity.durability(), name);
+            log.start(logThread.factory());
+            if (level.isReached()) { // the run before may have kept the front, for a reuse that never came
+                preparer.giveBackBefore(recovered.neededFrom());
+            }
+            return log;
+        } catch (IOException | RuntimeException | Error e) {
+            preparer.stop();
+            if (writer != null) {
+                writer.release();
+            } else if (journal != null) {
+                journal.close();
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,619 @@
+package io.balsa.mmap.internal.log;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.internal.directory.LogLevel;
+import io.balsa.mmap.internal.disk.ChronicleLibrary;
+import io.balsa.mmap.internal.recovery.Recovered;
+import io.balsa.mmap.internal.recovery.RecoveredConfigurations;
+import io.balsa.mmap.internal.segment.IndexMap;
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentTable;
+import io.balsa.mmap.internal.segment.TermRuns;
+import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.mmap.internal.tail.Tail;
+import io.balsa.mmap.internal.tail.TailRun;
+import io.balsa.mmap.internal.writer.ForcePause;
+import io.balsa.mmap.internal.writer.LogWriter;
+import io.balsa.mmap.internal.writer.SegmentPreparer;
+import io.balsa.mmap.record.CompactionEncoder;
+import io.balsa.mmap.record.ResetEncoder;
+import io.balsa.mmap.record.TruncateEncoder;
+import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Durations;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Threads;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The loop thread's side of the log: builds records in the {@link Tail}, reads entries from there or, when they have
+ * left it, from the segments, and learns from {@link Progress} what the {@link LogWriter} made durable.
+ *
+ * <pre>
+ *            head          durable            written           appended      positions in the tail
+ *   on disk  | durable, kept | written, not yet | not yet written | free
+ *            | for reading   | forced           |                 |
+ * </pre>
+ */
+public final class MmapRaftLog implements RaftLog {
+    private static final int TRUNCATE_LENGTH = Records.HEADER + TruncateEncoder.BLOCK_LENGTH;
+    private static final int COMPACTION_LENGTH = Records.HEADER + CompactionEncoder.BLOCK_LENGTH;
+    private static final int RESET_LENGTH = Records.HEADER + ResetEncoder.BLOCK_LENGTH;
+    /** A pause between forces ends when one in so many bytes of the tail wait for it. */
+    private static final int FILLING_SHARE = 4;
+    /** Of the tail: a longer batch is worth a thread of its own, while the loop takes the next entries. */
+    private static final int QUICK_BYTES = 16 << 10;
+
+    private final Tail tail;
+    private final TailRun run;
+    private final Progress progress;
+    private final LogWriter writer;
+    private final String name;
+    private final SegmentPreparer preparer;
+    private final EntryPlaces places;
+    private final ColdReader coldReader;
+    private final LogLevel level;
+    private final ForcePause pause;
+    private final SegmentTable segments;
+    private final TermRuns recoveredTerms;
+    private final RecoveredConfigurations recoveredConfigurations;
+    private final TermRuns terms;
+    private final LogFront front;
+    private final int maxCommandLength;
+    private final TailGrowth growth;
+    private final long firstOfRun;
+    private final boolean countsInMemory;
+    /** Where entries count in memory: the configurations that do not yet, as they may not be forced. */
+    private final Deque<Long> unforcedConfigurations = new ArrayDeque<>();
+
+    private Thread writerThread;
+    /** Whether the loop may force a batch itself: not where nobody waits for it, or the program chose the thread. */
+    private boolean isLendable;
+    private long lastIndex;
+    private long head;
+    private long appended;
+    private long durable;
+    private long durableEntry = Progress.NO_ENTRY;
+    private long truncationEnd;
+    private long resetEnd;
+    private boolean unreported;
+    private long persistedIndex;
+    private long persistedTerm;
+    private long countedIndex;
+    private long forcedIndex;
+    private boolean hasRefused;
+    private boolean inBatch;
+    /** How far the log thread was told that the tail reaches, and how far somebody waits for its force. */
+    private long published;
+    private long urgent;
+    private boolean closed;
+
+    MmapRaftLog(MmapConfig config, Recovered recovered, Tail tail, Progress progress, LogWriter writer,
+                SegmentPreparer preparer, ColdReader coldReader, Durability durability, String name) {
+        this.tail = tail;
+        this.run = new TailRun(tail);
+        this.progress = progress;
+        this.writer = writer;
+        this.preparer = preparer;
+        this.coldReader = coldReader;
+        this.level = writer.level();
+        this.pause = writer.pause();
+        this.segments = recovered.segments();
+        this.recoveredTerms = recovered.terms();
+        this.recoveredConfigurations = recovered.configurations();
+        this.terms = recoveredTerms.copy();
+        this.front = new LogFront(recovered);
+        this.maxCommandLength = config.maxCommandBytes();
+        this.countsInMemory = durability == Durability.MEMORY_QUORUM;
+        this.lastIndex = recovered.lastIndex();
+        this.countedIndex = lastIndex;
+        this.forcedIndex = lastIndex;
+        this.places = new EntryPlaces(tail, recovered.indexMap(), lastIndex + 1);
+        this.firstOfRun = lastIndex + 1;
+        this.growth =
+            new TailGrowth(config, tail, places, new BufferGrowth(name, "the log's tail", System::nanoTime));
+        this.name = name;
+    }
+
+    static int maxRecordLength(MmapConfig config) {
+        return Records.ENTRY_OVERHEAD + config.maxCommandBytes();
+    }
+
+    void start(Optional<ThreadFactory> factory) {
+        // A daemon: a log that a failed start left open must not keep the process.
+        writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
+            : Thread.ofPlatform().name(name + "-log").daemon().start(this::write);
+        preparer.waiter(writerThread);
+        isLendable = factory.isEmpty() && !countsInMemory;
+    }
+
+    private void write() {
+        // The JVM throws the fault of a mapped page at a point of its choice, which may lie in the writer's handlers.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> writer.fail(e));
+        writer.run();
+    }
+
+    @Override
+    public long firstIndex() {
+        return front.firstIndex();
+    }
+
+    @Override
+    public long baseTerm() {
+        return front.baseTerm();
+    }
+
+    @Override
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    @Override
+    public void recoveredTerms(TermRunConsumer consumer) {
+        recoveredTerms.forEach(consumer);
+    }
+
+    @Override
+    public void recoveredConfigurations(EntryConsumer consumer) {
+        recoveredConfigurations.forEach(consumer);
+    }
+
+    @Override
+    public int maxCommandLength() {
+        return maxCommandLength;
+    }
+
+    @Override
+    public Room roomFor(int bytes) {
+        final Room room = room(bytes);
+        if (room == Room.BUSY) {
+            forceSoon();
+        }
+        return room;
+    }
+
+    private Room room(int bytes) {
+        refreshDurable();
+        final long needed = (long) bytes + Tail.itemLength(Records.ENTRY_OVERHEAD);
+        if (!growth.makeFit(needed, appended, durable)) {
+            return Room.BUSY;
+        }
+        if (preparer.isSpareSpent()) {
+            return durable == appended ? Room.DISK_FULL : Room.BUSY;
+        }
+        // Once a command has found no room, what is left stays unused. Otherwise a rest that is too short for any
+        // command would hide the full disk from the node, which would go on leading.
+        hasRefused &= preparer.isRefused();
+        if (!hasRefused && appended + needed <= progress.limitAlone()) {
+            return Room.YES;
+        }
+        // The limit first: the writer takes the prepared segment before it publishes limits that count on the next one.
+        final long limitWithNext = progress.limitWithNext();
+        if (preparer.isNextReady()) {
+            return appended + needed <= limitWithNext ? Room.YES : Room.BUSY;
+        }
+        // What is not written yet is counted generously: only when all is written is it known how little is left.
+        final boolean isFull = preparer.isRefused() && durable == appended;
+        hasRefused |= isFull;
+        return isFull ? Room.DISK_FULL : Room.BUSY;
+    }
+
+    @Override
+    public long append(long term, byte kind, DirectBuffer command, int offset, int length) {
+        progress.checkHealthy();
+        if (length > maxCommandLength) {
+            throw new IllegalArgumentException("command of " + length + " bytes, at most " + maxCommandLength);
+        }
+        final long index = lastIndex + 1;
+        final long runEnd = run.endWith(term, length);
+        if (runEnd != TailRun.NONE && runEnd - durable <= tail.capacity()) {
+            evictFor(runEnd);
+            appended = run.add(kind, command, offset, length);
+            places.add(index, run.start());
+        } else {
+            places.add(index, appendItem(index, term, kind, command, offset, length));
+        }
+        lastIndex = index;
+        terms.add(index, term);
+        if (!inBatch) {
+            handOver();
+        }
+        if (kind == CONFIGURATION && countsInMemory) {
+            unforcedConfigurations.add(index);
+            forceSoon();
+        }
+        return index;
+    }
+
+    /** Puts an entry into a new item, and returns its position. */
+    private long appendItem(long index, long term, byte kind, DirectBuffer command, int offset, int length) {
+        final boolean beginsRun = inBatch && TailRun.takes(length) && writer.packs();
+        final long start = makeRoom(beginsRun ? TailRun.recordLength(length) : Records.ENTRY_OVERHEAD + length);
+        if (beginsRun) {
+            run.begin(appended, start, index, term);
+            appended = run.add(kind, command, offset, length);
+        } else {
+            tail.putEntry(appended, start, index, term, kind, command, offset, length);
+            appended = tail.next(start);
+        }
+        return start;
+    }
+
+    @Override
+    public void truncateFrom(long index) {
+        progress.checkHealthy();
+        if (index < front.announcedFirstIndex()) {
+            throw new IllegalArgumentException("truncation from " + index + ", the log begins at "
+                + front.announcedFirstIndex());
+        }
+        if (index > lastIndex) {
+            return;
+        }
+        final long start = makeRoom(TRUNCATE_LENGTH);
+        tail.putTruncate(appended, start, index);
+        lastIndex = index - 1;
+        countedIndex = Math.min(countedIndex, lastIndex);
+        forcedIndex = Math.min(forcedIndex, lastIndex);
+        terms.truncateFrom(index);
+        unforcedConfigurations.removeIf(configuration -> configuration >= index);
+        places.truncateFrom(index);
+        coldReader.forgetCursors();
+        publish(start);
+        truncationEnd = appended;
+    }
+
+    @Override
+    public boolean compact(long index, long keepBytes) {
+        progress.checkHealthy();
+        if (index < front.announcedFirstIndex()) {
+            return true;
+        }
+        if (!isDurable(index)) {
+            throw new IllegalArgumentException("compaction up to " + index + ", which is not durable");
+        }
+        if (index == lastIndex && keepBytes == 0) {
+            return announceFront(index, LogFront.OWN_PLACE);
+        }
+        // The entry that is compacted to the end of, if it is known already where the next one begins.
+        final long from = index < lastIndex && isDurable(index + 1) ? index + 1 : index;
+        final long end = places.placeBefore(from);
+        final long place = segments.walkBack(end, keepBytes);
+        final long first = place == end ? from : places.firstAt(place, from);
+        return first <= front.announcedFirstIndex() || announceFront(first - 1, places.placeBefore(first));
+    }
+
+    private boolean announceFront(long baseIndex, long neededFrom) {
+        final long start = tail.start(appended, COMPACTION_LENGTH);
+        if (start + Tail.itemLength(COMPACTION_LENGTH) - durable > tail.capacity()) {
+            return false; // the disk is far behind
+        }
+        makeRoom(COMPACTION_LENGTH);
+        final long baseTerm = terms.termOf(baseIndex);
+        tail.putCompaction(appended, start, baseIndex, baseTerm, lastIndex);
+        publish(start);
+        front.announce(start, appended, baseIndex, baseTerm, neededFrom);
+        forceSoon();
+        return true;
+    }
+
+    private boolean isDurable(long index) {
+        return index <= lastIndex && places.isDurable(index, durable);
+    }
+
+    @Override
+    public void reset(long index, long term) {
+        progress.checkHealthy();
+        final long start = makeRoom(RESET_LENGTH);
+        tail.putReset(appended, start, index, term);
+        lastIndex = index;
+        countedIndex = index;
+        forcedIndex = index; // the snapshot that stands for it is
+        terms.truncateFrom(1);
+        unforcedConfigurations.clear();
+        places.restartAt(index + 1);
+        coldReader.forgetCursors();
+        publish(start);
+        resetEnd = appended;
+        unreported = false;
+        front.moveTo(index, term);
+        front.announce(start, appended, index, term, LogFront.OWN_PLACE);
+        forceSoon();
+    }
+
+    private void publish(long start) {
+        appended = tail.next(start);
+        if (!inBatch) {
+            handOver();
+        }
+    }
+
+    @Override
+    public void forceSoon() {
+        urgent = appended;
+        if (!inBatch) {
+            handOver();
+        }
+    }
+
+    @Override
+    public void onLevel(int committed) {
+        if (level.commit(committed)) {
+            LockSupport.unpark(writerThread);
+        }
+    }
+
+    @Override
+    public void expectBytes(long bytes) {
+        preparer.expectBytes(bytes);
+    }
+
+    @Override
+    public void beginBatch() {
+        inBatch = true;
+    }
+
+    @Override
+    public void endBatch() {
+        inBatch = false;
+        handOver();
+    }
+
+    @Override
+    public boolean isBatchQuick() {
+        return published != appended && appended - published <= QUICK_BYTES && isLendable && progress.parked()
+            && writer.isQuick();
+    }
+
+    @Override
+    public void forceBatch(Runnable beforeWait) {
+        if (published == appended || !isLendable || !progress.borrow()) {
+            endBatch();
+            return;
+        }
+        inBatch = false;
+        run.close();
+        published = appended;
+        progress.appended(appended);
+        beforeWait.run();
+        // From here on this thread may have lost the loop, and all of this object's state with it.
+        if (writer.writeBorrowed()) {
+            LockSupport.unpark(writerThread);
+        }
+    }
+
+    /** Gives the log thread what was appended, with one fence and one wake-up for all of it. */
+    private void handOver() {
+        if (published != appended) {
+            run.close();
+            published = appended;
+            progress.appended(appended);
+            wakeWriter();
+            if (appended - Math.max(durable, urgent) > tail.capacity() / FILLING_SHARE) {
+                urgent = appended;
+            }
+        }
+        if (pause.endBefore(urgent)) {
+            LockSupport.unpark(writerThread);
+        }
+    }
+
+    private void wakeWriter() {
+        if (progress.unpark()) {
+            LockSupport.unpark(writerThread);
+        }
+    }
+
+    /** Frees space behind {@code appended} for a record and says where its item begins. */
+    private long makeRoom(int recordLength) {
+        run.close();
+        final long start = tail.start(appended, recordLength);
+        final long end = start + Tail.itemLength(recordLength);
+        if (end - durable > tail.capacity()) {
+            refreshDurable();
+            if (end - durable > tail.capacity()) {
+                if (growth.step(appended)) {
+                    return makeRoom(recordLength);
+                }
+                throw new IllegalStateException("no room in memory for a record of " + recordLength
+                    + " bytes: roomFor was not asked, or its answer ignored");
+            }
+        }
+        evictFor(end);
+        tail.dropRingsBefore(head);
+        return start;
+    }
+
+    private void evictFor(long end) {
+        while (end - head > tail.capacity()) {
+            evict();
+        }
+    }
+
+    private void evict() {
+        if (tail.recordLength(head) > 0) {
+            final UnsafeBuffer buffer = tail.buffer(head);
+            final int record = tail.record(head);
+            if (RecordEntries.areIn(buffer, record)) {
+                places.evict(Records.entryIndex(buffer, record), RecordEntries.lastIndex(buffer, record), lastIndex,
+                    head);
+            } else {
+                places.evictOther();
+            }
+        }
+        head = tail.next(head);
+    }
+
+    @Override
+    public long read(long firstIndex, long lastIndex, EntryConsumer consumer) {
+        if (firstIndex < firstIndex() || lastIndex > this.lastIndex) {
+            throw new IllegalArgumentException("entries " + firstIndex + ".." + lastIndex + ", the log holds "
+                + firstIndex() + ".." + this.lastIndex);
+        }
+        long next = firstIndex;
+        if (next < places.firstHot() && next <= lastIndex) {
+            final long lastCold = Math.min(lastIndex, places.firstHot() - 1);
+            if (lastCold >= firstOfRun && tail.hasLapped(head)) {
+                growth.tryStep(appended); // a follower or the state machine is further behind than the tail reaches
+            }
+            final long consumed = coldReader.read(next, lastCold, consumer);
+            if (consumed < lastCold) {
+                return consumed;
+            }
+            next = consumed + 1;
+        }
+        return readHot(next, lastIndex, consumer);
+    }
+
+    private long readHot(long first, long last, EntryConsumer consumer) {
+        long next = first;
+        while (next <= last) {
+            final long position = places.position(next);
+            final UnsafeBuffer buffer = tail.buffer(position);
+            final int record = tail.record(position);
+            final long term = Records.entryTerm(buffer, record);
+            if (Records.isEntry(buffer, record)) {
+                if (!consumer.onEntry(next, term, Records.entryKind(buffer, record), buffer,
+                    Records.commandOffset(record), Records.commandLength(buffer, record))) {
+                    return next - 1;
+                }
+                next++;
+                continue;
+            }
+            // The places say where the run ends: it may still be open, or cut short by a truncation.
+            int entry = RecordEntries.skip(buffer, record, (int) (next - Records.entryIndex(buffer, record)));
+            do {
+                final int offset = entry + RecordEntries.ENTRY_OVERHEAD;
+                final int length = RecordEntries.lengthAt(buffer, entry);
+                if (!consumer.onEntry(next, term, RecordEntries.kindAt(buffer, entry), buffer, offset, length)) {
+                    return next - 1;
+                }
+                entry = offset + length;
+                next++;
+            } while (next <= last && places.position(next) == position);
+        }
+        return next - 1;
+    }
+
+    @Override
+    public int pollPersisted(PersistedConsumer consumer) {
+        progress.checkHealthy();
+        refreshDurable();
+        if (front.isDue()) {
+            dropFront();
+        }
+        if (countsInMemory) {
+            return pollAppended(consumer);
+        }
+        // While a truncation is on its way, an entry before it may equal, in index and term, one appended behind it.
+        if (!unreported || durable < truncationEnd) {
+            return 0;
+        }
+        unreported = false;
+        consumer.onPersisted(persistedIndex, persistedTerm);
+        return 1;
+    }
+
+    private int pollAppended(PersistedConsumer consumer) {
+        while (!unforcedConfigurations.isEmpty() && isDurable(unforcedConfigurations.getFirst())) {
+            unforcedConfigurations.removeFirst();
+        }
+        final long counts = unforcedConfigurations.isEmpty() ? lastIndex : unforcedConfigurations.getFirst() - 1;
+        if (counts <= countedIndex) {
+            return 0;
+        }
+        countedIndex = counts;
+        consumer.onPersisted(counts, terms.termOf(counts));
+        return 1;
+    }
+
+    @Override
+    public Durations forces() {
+        return writer.forces();
+    }
+
+    @Override
+    public long forcedIndex() {
+        refreshDurable();
+        final boolean isOfThisLog = durable >= truncationEnd && durableEntry >= resetEnd
+            && persistedIndex > forcedIndex && persistedIndex <= lastIndex;
+        if (isOfThisLog && terms.termOf(persistedIndex) == persistedTerm) {
+            forcedIndex = persistedIndex;
+        }
+        return forcedIndex;
+    }
+
+    private void dropFront() {
+        final long announced = front.move();
+        // An entry that left memory since is found from a place shortly before it.
+        final long needed = isDurable(firstIndex()) ? Math.min(announced, places.placeBefore(firstIndex())) : announced;
+        terms.dropBefore(firstIndex());
+        places.dropBefore(firstIndex());
+        coldReader.dropBefore(IndexMap.segment(needed));
+        preparer.giveBackBefore(needed);
+    }
+
+    /**
+     * Takes over what the writer reached. Space is freed only up to {@link #durable}, so the last durable entry is
+     * still in the tail when it is seen here for the first time.
+     */
+    private void refreshDurable() {
+        durable = progress.durable();
+        front.durable(durable, tail);
+        final long entry = progress.entryBefore(durable);
+        if (entry != Progress.NO_ENTRY && entry != durableEntry) {
+            durableEntry = entry;
+            final int record = tail.record(entry);
+            persistedIndex = RecordEntries.lastIndex(tail.buffer(entry), record);
+            persistedTerm = Records.entryTerm(tail.buffer(entry), record);
+            unreported = entry >= resetEnd;
+        }
+    }
+
+    @Override
+    public boolean onProgress(Runnable wake) {
+        progress.listener(wake);
+        return true;
+    }
+
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        areFilesInPlace(); // a loss in the last second makes this no clean stop
+        endBatch();
+        progress.close();
+        LockSupport.unpark(writerThread);
+        Threads.join(writerThread);
+        coldReader.close();
+        preparer.stop();
+        ChronicleLibrary.forgetEndedThreads();
+        if (!progress.failureTold()) {
+            progress.checkHealthy();
+        }
+    }
+
+    /** See {@code FileWatch.look}. */
+    public boolean areFilesInPlace() {
+        return preparer.areFilesInPlace();
+    }
+
+    /** Whether everything appended was forced and the stop marked; to be asked after {@link #close()}. */
+    public boolean closedCleanly() {
+        return closed && !progress.poisoned();
+    }
+
+    /** How many records are durable; to be asked after {@link #close()}. */
+    public long durableRecords() {
+        return writer.durableRecordSeq();
+    }
+}

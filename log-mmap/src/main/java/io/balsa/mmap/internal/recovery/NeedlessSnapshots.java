@@ -1,0 +1,49 @@
+package io.balsa.mmap.internal.recovery;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.LogCorruptException;
+
+/** Sets aside the snapshots that a sound directory can do without and that its start would fail to read. */
+final class NeedlessSnapshots {
+    private static final System.Logger LOGGER = GuardedLogger.of(NeedlessSnapshots.class);
+
+    private NeedlessSnapshots() {
+    }
+
+    /** @param markIndex of the mark that stands for the snapshots up to it, or 0; a later newest one is needed */
+    static void setAsideUnreadable(Path dir, long markIndex, Disk disk) throws IOException {
+        boolean isNewest = true;
+        for (final Path file : SnapshotDirectory.list(SnapshotDirectory.of(dir)).reversed()) {
+            if ((isNewest && SnapshotDirectory.indexOf(file) > markIndex) || stays(file, isNewest, disk)) {
+                isNewest = false;
+            }
+        }
+    }
+
+    /** Reads as much as a start does. */
+    private static boolean stays(Path file, boolean toItsEnd, Disk disk) throws IOException {
+        try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
+            if (toItsEnd) {
+                reader.verify();
+            }
+            return true;
+        } catch (LogCorruptException damaged) {
+            return false; // the start sets it aside
+        } catch (AccessDeniedException e) {
+            throw e;
+        } catch (IOException unreadable) {
+            final Path aside = SnapshotDirectory.damaged(file);
+            disk.rename(file, aside);
+            LOGGER.log(System.Logger.Level.WARNING, "snapshot " + file + " is not needed, and cannot be read: "
+                + unreadable + " (kept as " + aside.getFileName() + ")");
+            return false;
+        }
+    }
+}

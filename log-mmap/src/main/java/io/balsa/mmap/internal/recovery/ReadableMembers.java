@@ -1,0 +1,99 @@
+package io.balsa.mmap.internal.recovery;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.segment.RecordBodies;
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftLog;
+import org.agrona.DirectBuffer;
+
+/**
+ * Finds the newest members that a damaged directory still names, in the headers of its snapshots and in the records of
+ * its log that are sound. What is damaged may have named others since: this says where to look for peers, not who
+ * decides.
+ */
+public final class ReadableMembers {
+    private final Optional<Long> storeId;
+    private final RecordEntries entries = new RecordEntries();
+    private Optional<Membership> newest = Optional.empty();
+    /** The last entry that the snapshots say it of. */
+    private long snapshotsIndex;
+
+    /** @param storeId of the directory, if its vote file says it */
+    public ReadableMembers(Optional<Long> storeId) {
+        this.storeId = storeId;
+    }
+
+    /** Returns nothing where the group still goes by the members it was founded with. */
+    Optional<Membership> newest() {
+        return newest;
+    }
+
+    /** Takes the members of a snapshot or of a mark, unless newer ones are known. */
+    void take(Membership.Entry entry) {
+        if (entry.index() >= snapshotsIndex) {
+            newest = Optional.of(entry.membership());
+            snapshotsIndex = entry.index();
+        }
+    }
+
+    void readSnapshots(Path dir, Disk disk) throws IOException {
+        for (final Path file : SnapshotDirectory.list(SnapshotDirectory.of(dir))) { // the newest last
+            try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
+                reader.summary().header().configuration().ifPresent(this::take);
+            } catch (AccessDeniedException e) {
+                throw e;
+            } catch (IOException | LogCorruptException unreadable) {
+                // the others may say it
+            }
+        }
+    }
+
+    /** Reads a segment of the log; to be called after {@link #readSnapshots}, in the order of the segments. */
+    public void read(SegmentView segment) {
+        tagOf(segment).ifPresent(tag -> read(segment, tag));
+    }
+
+    private void read(SegmentView segment, int tag) {
+        int payload = segment.search(0, tag);
+        while (payload != SegmentView.NONE) {
+            final DirectBuffer buffer = segment.buffer();
+            final int record = segment.at(payload);
+            final int end = payload + (int) Records.recordLength(buffer, record);
+            if (RecordEntries.areIn(buffer, record) && RecordBodies.isWellFormed(buffer, record)) {
+                read(entries.wrap(buffer, record));
+            }
+            payload = segment.search(end, tag);
+        }
+    }
+
+    private void read(RecordEntries entry) {
+        do {
+            if (entry.kind() == RaftLog.CONFIGURATION && entry.index() > snapshotsIndex) {
+                // what was written later counts: where its index is lower, the one before was truncated
+                newest = Optional.of(Membership.decode(entry.buffer(), entry.offset(), entry.length()));
+            }
+        } while (entry.next());
+    }
+
+    /** Returns what marks the records of this segment. Without a vote file only its first record can say so. */
+    private OptionalInt tagOf(SegmentView segment) {
+        if (storeId.isPresent()) {
+            return OptionalInt.of(Records.storeTag(storeId.get(), segment.segment()));
+        }
+        final int first = segment.firstPayload();
+        return first == SegmentView.NONE || !segment.isRecord(first) ? OptionalInt.empty()
+            : OptionalInt.of(Records.storedTag(segment.buffer(), segment.at(first)));
+    }
+}

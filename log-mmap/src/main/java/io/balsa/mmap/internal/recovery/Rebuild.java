@@ -1,0 +1,297 @@
+package io.balsa.mmap.internal.recovery;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.balsa.mmap.disk.Strangers;
+import io.balsa.mmap.internal.directory.DirectoryLock;
+import io.balsa.mmap.internal.directory.MembersFile;
+import io.balsa.mmap.internal.directory.StoreMark;
+import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.segment.RecordBodies;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.segment.UnreadableException;
+import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.mmap.record.RecordHeaderDecoder;
+import io.balsa.mmap.record.SegmentHeaderDecoder;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMark;
+import io.balsa.raft.spi.Storage.Identity;
+import io.balsa.raft.spi.Storage.Standing;
+import io.balsa.raft.spi.Trees;
+
+/**
+ * Empties a node's directory that cannot be trusted any more and keeps of it what can: owner, term and vote.
+ *
+ * <p>The new standing is durable before anything is moved away, so that a directory that lost entries it acknowledged
+ * is a voter's at no moment, whenever this is cut short.
+ */
+public final class Rebuild {
+    private static final System.Logger LOGGER = GuardedLogger.of(Rebuild.class);
+    private static final String DAMAGED = "damaged";
+    private static final String LOG = "log";
+    private static final List<String> MOVED = List.of(LOG, "snapshots");
+    private static final Set<String> KNOWN =
+        Set.of("lock", "vote", "vote.new", LOG, "snapshots", DAMAGED, "members", "members.new");
+
+    private final Path dir;
+    private final long clusterId;
+    private final int nodeId;
+    private final Durability durability;
+    /** Of the node's state on disk. */
+    private final Optional<StateMark> mark;
+    private final Disk disk;
+
+    private Rebuild(Path dir, long clusterId, int nodeId, Durability durability, Optional<StateMark> mark, Disk disk) {
+        this.dir = dir;
+        this.clusterId = clusterId;
+        this.nodeId = nodeId;
+        this.durability = durability;
+        this.mark = mark;
+        this.disk = disk;
+    }
+
+    /** Empties it, whatever it holds. */
+    public static Standing prepare(Path dir, long clusterId, int nodeId, Durability durability, Disk disk) {
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), disk),
+            rebuild -> Optional.of(rebuild.prepare())).orElseThrow();
+    }
+
+    /** Empties it unless it is sound; empty if it is. Refuses where only a mark could tell. */
+    public static Optional<Standing> prepareIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
+                                                      Disk disk) {
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, Optional.empty(), disk), rebuild -> {
+            if (rebuild.isSound()) {
+                return rebuild.leave();
+            }
+            rebuild.refuseStateOnDisk();
+            return Optional.of(rebuild.prepare());
+        });
+    }
+
+    /** As above, for a state on disk, which may have no mark. */
+    public static Optional<Standing> prepareIfDamaged(Path dir, long clusterId, int nodeId, Durability durability,
+                                                      Optional<StateMark> mark, Disk disk) {
+        mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
+        return locked(new Rebuild(dir, clusterId, nodeId, durability, mark, disk),
+            rebuild -> rebuild.isSound() ? rebuild.leave() : Optional.of(rebuild.prepare()));
+    }
+
+    /** What is done while nobody else can have the directory open. */
+    @FunctionalInterface
+    private interface Step {
+        Optional<Standing> take(Rebuild rebuild) throws IOException;
+    }
+
+    private static Optional<Standing> locked(Rebuild rebuild, Step step) {
+        final Path dir = rebuild.dir;
+        try {
+            rebuild.disk.createDirectories(dir);
+            final DirectoryLock held = DirectoryLock.acquire(dir, rebuild.disk);
+            try {
+                return step.take(rebuild);
+            } finally {
+                held.close();
+            }
+        } catch (IOException e) {
+            throw new RaftException("directory " + dir + " cannot be prepared to be rebuilt: " + Causes.of(e)
+                + "; check its path, rights and space, and do it again", e);
+        }
+    }
+
+    /**
+     * Whether a start would find all that it needs: the log, and the newest snapshot to its end or a mark that covers
+     * it. What cannot be read is lost; but what this process may not read is not, and nothing is emptied for that.
+     */
+    private boolean isSound() throws IOException {
+        try {
+            final VoteFile.Slot slot = VoteFile.read(dir, disk);
+            final long firstIndex = Recovery.scan(dir, slot, disk).recovered().firstIndex();
+            if (lacksVotes(slot)) {
+                return false;
+            }
+            final Optional<Path> newest = SnapshotDirectory.newest(SnapshotDirectory.of(dir))
+                .filter(file -> mark.isEmpty() || SnapshotDirectory.indexOf(file) > markIndex());
+            return newest.isPresent() ? isSound(newest.get(), firstIndex) : firstIndex - 1 <= markIndex();
+        } catch (AccessDeniedException e) {
+            throw e;
+        } catch (LogCorruptException | IOException unreadable) {
+            return false;
+        }
+    }
+
+    private long markIndex() {
+        return mark.map(StateMark::index).orElse(0L);
+    }
+
+    private Optional<Standing> leave() throws IOException {
+        NeedlessSnapshots.setAsideUnreadable(dir, markIndex(), disk);
+        return Optional.empty();
+    }
+
+    private void refuseStateOnDisk() throws IOException {
+        if (!Files.exists(StoreMark.STATE_ON_DISK.path(dir)) || !Files.exists(VoteFile.path(dir))) {
+            return;
+        }
+        final Optional<VoteFile.Slot> slot = VoteFile.readableSlots(dir, disk).newest();
+        if (slot.isPresent() && StoreMark.STATE_ON_DISK.names(dir, slot.get().identity().storeId(), disk)) {
+            throw new RaftException("directory " + dir + " is that of a member whose state is on disk, and may be sound"
+                + " with that state; give BalsaNode.start or open the OnDisk machine, or, to go back to a state in"
+                + " memory, delete " + StoreMark.STATE_ON_DISK.path(dir));
+        }
+    }
+
+    /** Whether the mark proves that the node has run on another directory, or on a later state of this one. */
+    private boolean lacksVotes(VoteFile.Slot slot) {
+        return mark.filter(found -> found.storeId() != slot.identity().storeId() || found.term() > slot.currentTerm())
+            .isPresent();
+    }
+
+    private boolean isSound(Path snapshot, long firstIndex) throws IOException {
+        try (SnapshotReader reader = SnapshotReader.open(snapshot, disk)) {
+            SnapshotDirectory.check(snapshot, reader, clusterId);
+            reader.verify();
+            return firstIndex - 1 <= reader.summary().header().index();
+        }
+    }
+
+    private Standing prepare() throws IOException {
+        final Path file = VoteFile.path(dir);
+        final Optional<VoteFile.Slots> slots = Files.exists(file) ? Optional.of(slots()) : Optional.empty();
+        final Optional<VoteFile.Slot> newest = slots.flatMap(VoteFile.Slots::newest);
+        if (newest.isPresent()) {
+            checkOwner(file, newest.get().identity().clusterId(), newest.get().identity().nodeId());
+        } else {
+            checkIsANodes();
+        }
+        final ReadableMembers members = new ReadableMembers(newest.map(slot -> slot.identity().storeId()));
+        mark.flatMap(StateMark::members).ifPresent(members::take);
+        members.readSnapshots(dir, disk);
+        checkSegments(members);
+
+        // Whoever reads one slot only cannot know whether the other held a later vote. Nor can whoever reads a file
+        // that has not seen the newest run.
+        final long newestRun = SegmentFiles.newestRun(dir, disk);
+        final boolean known = newest.isPresent() && slots.orElseThrow().bothSound()
+            && newestRun <= newest.get().bootCounter() && !lacksVotes(newest.get());
+        final VoteFile.Slot slot = newest.isPresent() ? kept(newest.get(), known, newestRun) : drawn();
+        if (newest.isEmpty() && Files.exists(file)) {
+            moveAside(file);
+        }
+        // First: what has a vote file is opened the next time, whatever became of this call.
+        disk.forceDirectory(dir.toRealPath().getParent());
+        VoteFile.create(dir, slot, disk);
+        members.newest().ifPresent(found -> MembersFile.keepAddresses(dir, found, disk));
+        for (final String name : MOVED) {
+            final Path moved = dir.resolve(name);
+            if (Files.isDirectory(moved) && !isEmpty(moved)) {
+                moveAside(moved);
+            }
+        }
+        disk.forceDirectory(dir);
+        return slot.identity().standing();
+    }
+
+    private VoteFile.Slots slots() throws IOException {
+        try {
+            return VoteFile.readSlots(dir, disk);
+        } catch (AccessDeniedException e) {
+            throw e;
+        } catch (IOException unreadable) {
+            LOGGER.log(System.Logger.Level.WARNING, VoteFile.path(dir)
+                + " cannot be read, so votes in it may be lost: " + unreadable);
+            return VoteFile.readableSlots(dir, disk);
+        }
+    }
+
+    private static VoteFile.Slot kept(VoteFile.Slot before, boolean known, long newestRun) {
+        final Standing standing = switch (before.identity().standing()) {
+            case VOTER, REBUILDING -> known ? Standing.REBUILDING : Standing.VOTE_LOST;
+            case JOINING -> known ? Standing.JOINING : Standing.VOTE_LOST;
+            case FOLLOWER, VOTE_LOST -> Standing.VOTE_LOST;
+        };
+        return before.next(before.currentTerm(), before.votedFor(), Math.max(before.bootCounter(), newestRun), 0)
+            .with(standing);
+    }
+
+    private VoteFile.Slot drawn() {
+        final Identity identity =
+            new Identity(clusterId, nodeId, new SecureRandom().nextLong(), Standing.VOTE_LOST, durability);
+        return new VoteFile.Slot(0, 0, VoteFile.NOBODY, identity, 0, 0);
+    }
+
+    private void checkOwner(Path file, long cluster, int node) {
+        if (cluster != clusterId || node != nodeId) {
+            throw new RaftException(file + " belongs to cluster " + Long.toHexString(cluster) + " node " + node
+                + ", not to cluster " + Long.toHexString(clusterId) + " node " + nodeId
+                + "; give the directory of the node that is to be rebuilt");
+        }
+    }
+
+    private void checkIsANodes() throws IOException {
+        for (final Path file : disk.list(dir, "*")) {
+            if (!KNOWN.contains(file.getFileName().toString()) && !Strangers.isStranger(file)) {
+                throw new RaftException("directory " + dir + " holds no server, but " + file.getFileName()
+                    + "; give the directory of the node that is to be rebuilt, or an empty one");
+            }
+        }
+    }
+
+    /** The vote file may be gone or may have been replaced; the segments that can be read say whose they are, too. */
+    private void checkSegments(ReadableMembers members) throws IOException {
+        for (final Map.Entry<Integer, Path> segment : SegmentFiles.list(dir, disk).entrySet()) {
+            try (SegmentView view = SegmentView.open(segment.getValue(), segment.getKey(), disk)) {
+                checkOwner(view);
+                members.read(view);
+            } catch (AccessDeniedException e) {
+                throw e;
+            } catch (IOException | UnreadableException unreadable) {
+                LOGGER.log(System.Logger.Level.WARNING, segment.getValue()
+                    + " cannot be read to its end, so it may not say whose it is, or who the members are: "
+                    + unreadable);
+            }
+        }
+    }
+
+    private void checkOwner(SegmentView view) {
+        final int payload = view.firstPayload();
+        if (payload != SegmentView.NONE && view.isRecord(payload)
+            && RecordBodies.isWellFormed(view.buffer(), view.at(payload))
+            && Records.templateId(view.buffer(), view.at(payload)) == SegmentHeaderDecoder.TEMPLATE_ID) {
+            final SegmentHeaderDecoder owner = new SegmentHeaderDecoder()
+                .wrapAndApplyHeader(view.buffer(), view.at(payload), new RecordHeaderDecoder());
+            checkOwner(view.file(), owner.clusterId(), owner.nodeId());
+        }
+    }
+
+    private void moveAside(Path file) throws IOException {
+        final Path damaged = dir.resolve(DAMAGED);
+        if (Files.isSymbolicLink(damaged)) {
+            disk.delete(damaged); // what is replaced below must be this directory's own
+        }
+        disk.createDirectories(damaged);
+        final Path target = damaged.resolve(file.getFileName());
+        Trees.deleteIn(damaged, file.getFileName().toString());
+        disk.rename(file, target);
+        disk.forceDirectory(damaged);
+    }
+
+    private boolean isEmpty(Path directory) throws IOException {
+        return disk.list(directory, "*").stream().allMatch(Strangers::isStranger);
+    }
+}

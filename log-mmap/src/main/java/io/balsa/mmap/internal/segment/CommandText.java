@@ -1,0 +1,197 @@
+package io.balsa.mmap.internal.segment;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Shows a logged command in one line, without the classes of the program that wrote it. A typed command is CBOR, and
+ * appears in its diagnostic notation (RFC 8949, section 8). Other bytes appear in hexadecimal.
+ */
+public final class CommandText {
+    // The layout of a session's entry, which is a stored format.
+    private static final int COMMAND = 2;
+    private static final int ORDERED = 3;
+    private static final int SHORT_COMMAND = 5;
+    private static final int SHORT_ORDERED = 6;
+    private static final int OWN_COMMAND = 7;
+    private static final int CLOSE = 8;
+    private static final String NO_COMMAND = "no command";
+
+    private static final byte EXACT_FORM = (byte) 0xE4;
+    private static final byte OPEN_MAP = (byte) 0xBF;
+    private static final byte END = (byte) 0xFF;
+    private static final int OPEN = 31;
+    /** A typed value has up to 1,000 levels, and the arrays of its optionals and times between them. */
+    private static final int DEEPEST = 2_002;
+
+    private final ByteBuffer in;
+    private final StringBuilder text = new StringBuilder();
+
+    private CommandText(byte[] bytes) {
+        in = ByteBuffer.wrap(bytes);
+    }
+
+    /** Shows an entry of a session, with at most {@code longest} characters of its command. */
+    public static String ofSession(DirectBuffer buffer, int offset, int length, int longest) {
+        final ByteBuffer entry = ByteBuffer.allocate(length).order(LITTLE_ENDIAN);
+        buffer.getBytes(offset, entry.array());
+        try {
+            final int operation = entry.get();
+            if (operation == CLOSE) {
+                return "close of " + entry.position(1 + 2 * Long.BYTES).getLong();
+            }
+            final boolean isLong = operation == COMMAND || operation == ORDERED;
+            final boolean isShort = operation == SHORT_COMMAND || operation == SHORT_ORDERED;
+            if (!isLong && !isShort && operation != OWN_COMMAND) {
+                return NO_COMMAND;
+            }
+            final long session = entry.position(1 + (isLong ? 2 : isShort ? 1 : 0) * Long.BYTES).getLong();
+            if (isShort) {
+                shortNumber(entry); // the ticket
+            }
+            final long sequence = isLong ? entry.getLong() : shortNumber(entry);
+            if (isLong) {
+                entry.getLong(); // the first unanswered command
+            } else {
+                shortNumber(entry);
+            }
+            return "command " + sequence + " of " + session + ": "
+                + of(buffer, offset + entry.position(), entry.remaining(), longest);
+        } catch (BufferUnderflowException | IllegalArgumentException cutOff) {
+            return NO_COMMAND;
+        }
+    }
+
+    private static long shortNumber(ByteBuffer entry) {
+        long number = 0;
+        byte digit = -1;
+        for (int shift = 0; digit < 0; shift += 7) {
+            require(shift < Long.SIZE - 1);
+            digit = entry.get();
+            number |= (digit & 0x7FL) << shift;
+        }
+        return number;
+    }
+
+    public static String of(DirectBuffer buffer, int offset, int length, int longest) {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        final CommandText cbor = new CommandText(bytes);
+        final String whole = cbor.isTyped() ? cbor.text.toString() : hexadecimal(bytes);
+        return whole.length() <= longest ? whole : whole.substring(0, longest) + "...";
+    }
+
+    private static String hexadecimal(byte[] bytes) {
+        return "h'" + HexFormat.of().formatHex(bytes) + "'";
+    }
+
+    /** Reads the bytes, and returns whether they are one typed value. A lone number is more likely a byte command. */
+    private boolean isTyped() {
+        try {
+            final byte first = in.get();
+            if (first != EXACT_FORM) {
+                in.rewind();
+            }
+            item(0);
+            return !in.hasRemaining() && (first == EXACT_FORM || first == OPEN_MAP || in.position() > Long.BYTES);
+        } catch (BufferUnderflowException | IllegalArgumentException | StackOverflowError otherBytes) {
+            return false;
+        }
+    }
+
+    private void item(int depth) {
+        require(depth <= DEEPEST);
+        final int first = Byte.toUnsignedInt(in.get());
+        final int small = first & OPEN;
+        final long argument = argument(small);
+        switch (first >> 5) {
+            case 0 -> text.append(Long.toUnsignedString(argument));
+            case 1 -> text.append(~argument);
+            case 2, 3 -> string(first >> 5 == 3, small, argument, depth);
+            case 4 -> items("[]", small, argument, depth);
+            case 5 -> items("{}", small, argument, depth);
+            case 6 -> {
+                text.append(argument).append('(');
+                item(depth + 1);
+                text.append(')');
+            }
+            default -> text.append(simple(small, argument));
+        }
+    }
+
+    private long argument(int small) {
+        return switch (small) {
+            case 24 -> Byte.toUnsignedLong(in.get());
+            case 25 -> Short.toUnsignedLong(in.getShort());
+            case 26 -> Integer.toUnsignedLong(in.getInt());
+            case 27 -> in.getLong();
+            default -> small;
+        };
+    }
+
+    private static String simple(int small, long bits) {
+        return switch (small) {
+            case 20 -> "false";
+            case 21 -> "true";
+            case 22 -> "null";
+            case 26 -> Float.toString(Float.intBitsToFloat((int) bits));
+            case 27 -> Double.toString(Double.longBitsToDouble(bits));
+            default -> throw new IllegalArgumentException("no typed value");
+        };
+    }
+
+    private void string(boolean isText, int small, long length, int depth) {
+        if (small == OPEN) { // a long one, in chunks
+            items("()", small, length, depth);
+            return;
+        }
+        require(length >= 0 && length <= in.remaining());
+        final byte[] bytes = new byte[(int) length];
+        in.get(bytes);
+        if (!isText) {
+            text.append(hexadecimal(bytes));
+            return;
+        }
+        text.append('"');
+        for (final char letter : new String(bytes, UTF_8).toCharArray()) {
+            if (Character.isISOControl(letter)) { // they would end the line, or steer a terminal
+                text.append("\\u").append(HexFormat.of().toHexDigits(letter));
+            } else {
+                text.append(letter == '"' || letter == '\\' ? "\\" : "").append(letter);
+            }
+        }
+        text.append('"');
+    }
+
+    private void items(String brackets, int small, long count, int depth) {
+        text.append(brackets.charAt(0));
+        for (long done = 0; small == OPEN ? !skipsEnd() : done < count; done++) {
+            text.append(done == 0 ? "" : ", ");
+            item(depth + 1);
+            if (brackets.equals("{}")) {
+                text.append(": ");
+                item(depth + 1);
+            }
+        }
+        text.append(brackets.charAt(1));
+    }
+
+    private boolean skipsEnd() {
+        require(in.hasRemaining());
+        final boolean ends = in.get(in.position()) == END;
+        in.position(in.position() + (ends ? 1 : 0));
+        return ends;
+    }
+
+    private static void require(boolean holds) {
+        if (!holds) {
+            throw new IllegalArgumentException("no typed value");
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.balsa.mmap.internal.segment;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.balsa.mmap.record.EntriesDecoder;
+import io.balsa.mmap.record.EntryDecoder;
+import io.balsa.mmap.record.GroupSizeEncodingDecoder;
+import io.balsa.raft.spi.RaftLog;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** Walks the entries of one record, whether it holds a single entry or a run of them. A flyweight. */
+public final class RecordEntries {
+    private static final int GROUP = Records.HEADER + EntriesDecoder.BLOCK_LENGTH;
+    private static final int COUNT = GROUP + GroupSizeEncodingDecoder.numInGroupEncodingOffset();
+    private static final int KIND_LENGTH = EntriesDecoder.EntryDecoder.sbeBlockLength();
+
+    /** A record of a run without its entries. */
+    public static final int RUN_OVERHEAD = GROUP + GroupSizeEncodingDecoder.ENCODED_LENGTH;
+    /** What an entry of a run takes beside its command: its kind and its length. */
+    public static final int ENTRY_OVERHEAD = KIND_LENGTH + EntriesDecoder.EntryDecoder.commandHeaderLength();
+
+    private DirectBuffer buffer;
+    private long index;
+    private long lastIndex;
+    private long term;
+    private byte kind;
+    private int offset;
+    private int length;
+
+    /** Returns whether the record holds entries, in either form. */
+    public static boolean areIn(DirectBuffer buffer, int record) {
+        final int template = Records.templateId(buffer, record);
+        return template == EntryDecoder.TEMPLATE_ID || template == EntriesDecoder.TEMPLATE_ID;
+    }
+
+    /** Returns whether the entries of a run, one at least, fill their record exactly. */
+    static boolean isWellFormedRun(DirectBuffer buffer, int record) {
+        final long end = record + Records.recordLength(buffer, record);
+        if (end < record + RUN_OVERHEAD || unsignedShort(buffer, record + GROUP) != KIND_LENGTH) {
+            return false;
+        }
+        final int count = count(buffer, record);
+        int at = record + RUN_OVERHEAD;
+        for (int i = 0; i < count; i++) {
+            if (at + ENTRY_OVERHEAD > end || buffer.getByte(at) < RaftLog.NO_OP) {
+                return false;
+            }
+            at += ENTRY_OVERHEAD + unsignedShort(buffer, at + KIND_LENGTH);
+        }
+        return count > 0 && at == end && Records.entryIndex(buffer, record) <= Long.MAX_VALUE - count;
+    }
+
+    /** Returns the index of the last entry of a record that holds some, in either form. */
+    public static long lastIndex(DirectBuffer buffer, int record) {
+        return Records.entryIndex(buffer, record) + (Records.isEntry(buffer, record) ? 0 : count(buffer, record) - 1);
+    }
+
+    /** Returns where the entry of a run begins that has so many before it. */
+    public static int skip(DirectBuffer buffer, int record, int entries) {
+        int entry = record + RUN_OVERHEAD;
+        for (int i = 0; i < entries; i++) {
+            entry += ENTRY_OVERHEAD + lengthAt(buffer, entry);
+        }
+        return entry;
+    }
+
+    /** Returns the kind of the entry of a run that begins at {@code entry}. */
+    public static byte kindAt(DirectBuffer buffer, int entry) {
+        return buffer.getByte(entry);
+    }
+
+    /** Returns the length of the command of the entry of a run that begins at {@code entry}. */
+    public static int lengthAt(DirectBuffer buffer, int entry) {
+        return unsignedShort(buffer, entry + KIND_LENGTH);
+    }
+
+    /** Writes what precedes the command of an entry in a run. */
+    public static void putEntryHeader(MutableDirectBuffer buffer, int entry, byte kind, int length) {
+        buffer.putByte(entry, kind);
+        buffer.putShort(entry + KIND_LENGTH, (short) length, LITTLE_ENDIAN);
+    }
+
+    public static void putCount(MutableDirectBuffer buffer, int record, int count) {
+        buffer.putShort(record + COUNT, (short) count, LITTLE_ENDIAN);
+    }
+
+    private static int count(DirectBuffer buffer, int record) {
+        return unsignedShort(buffer, record + COUNT);
+    }
+
+    private static int unsignedShort(DirectBuffer buffer, int at) {
+        return Short.toUnsignedInt(buffer.getShort(at, LITTLE_ENDIAN));
+    }
+
+    /** Goes to the first entry of a well-formed record that holds some. */
+    public RecordEntries wrap(DirectBuffer bytes, int record) {
+        buffer = bytes;
+        index = Records.entryIndex(bytes, record);
+        term = Records.entryTerm(bytes, record);
+        if (Records.isEntry(bytes, record)) {
+            lastIndex = index;
+            kind = Records.entryKind(bytes, record);
+            offset = Records.commandOffset(record);
+            length = Records.commandLength(bytes, record);
+        } else {
+            lastIndex = index + count(bytes, record) - 1;
+            readAt(record + RUN_OVERHEAD);
+        }
+        return this;
+    }
+
+    /** Goes to the next entry. Returns false, and stays, at the last one. */
+    public boolean next() {
+        if (index == lastIndex) {
+            return false;
+        }
+        index++;
+        readAt(offset + length);
+        return true;
+    }
+
+    private void readAt(int entry) {
+        kind = kindAt(buffer, entry);
+        length = lengthAt(buffer, entry);
+        offset = entry + ENTRY_OVERHEAD;
+    }
+
+    public long index() {
+        return index;
+    }
+
+    /** Returns the index of the record's last entry. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    public byte kind() {
+        return kind;
+    }
+
+    public DirectBuffer buffer() {
+        return buffer;
+    }
+
+    /** Returns where in {@link #buffer()} the command begins. */
+    public int offset() {
+        return offset;
+    }
+
+    public int length() {
+        return length;
+    }
+}

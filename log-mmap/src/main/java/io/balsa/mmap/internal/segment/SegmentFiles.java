@@ -1,0 +1,144 @@
+package io.balsa.mmap.internal.segment;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.FileNames;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.disk.SpareSpace;
+
+/** The names of runs and segments in a node's directory. */
+public final class SegmentFiles {
+    public static final String SUFFIX = ".cq4";
+    public static final String PREPARED_SUFFIX = ".precreated";
+    /** Chronicle Queue's own, of which it makes one for each run. */
+    public static final String TABLE = "metadata.cq4t";
+    private static final String RUN_PREFIX = "run-";
+    private static final Pattern RUN = Pattern.compile(RUN_PREFIX + "([0-9]{10,18})");
+
+    // Chronicle Queue names a cycle by its time. Our clock counts segments as hours, so a name is a number in disguise.
+    private static final DateTimeFormatter NAME =
+        DateTimeFormatter.ofPattern("yyyyMMdd-HH'LX'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private SegmentFiles() {
+    }
+
+    public static Path logDirectory(Path dir) {
+        return dir.resolve("log");
+    }
+
+    public static Path runDirectory(Path dir, long bootCounter) {
+        return logDirectory(dir).resolve(String.format(Locale.ROOT, RUN_PREFIX + "%010d", bootCounter));
+    }
+
+    public static String stem(int segment) {
+        return NAME.format(Instant.ofEpochSecond(TimeUnit.HOURS.toSeconds(segment)));
+    }
+
+    public static Path segmentFile(Path runDirectory, int segment) {
+        return runDirectory.resolve(stem(segment) + SUFFIX);
+    }
+
+    public static Path preparedFile(Path runDirectory, int segment) {
+        return runDirectory.resolve(stem(segment) + PREPARED_SUFFIX);
+    }
+
+    /** The number of a segment file, empty for any other file. */
+    public static OptionalInt segmentOf(Path file) {
+        final String name = file.getFileName().toString();
+        if (!name.endsWith(SUFFIX)) {
+            return OptionalInt.empty();
+        }
+        final String stem = name.substring(0, name.length() - SUFFIX.length());
+        try {
+            final long seconds = LocalDateTime.parse(stem, NAME).toEpochSecond(ZoneOffset.UTC);
+            return OptionalInt.of(Math.toIntExact(TimeUnit.SECONDS.toHours(seconds)));
+        } catch (DateTimeParseException | ArithmeticException notASegment) {
+            return OptionalInt.empty();
+        }
+    }
+
+    /** Whether a run that is over has no use for a file in its directory. */
+    public static boolean isLeftover(Path file) {
+        final String name = file.getFileName().toString();
+        return name.endsWith(PREPARED_SUFFIX) || name.equals(TABLE) || name.equals(SpareSpace.NAME);
+    }
+
+    /**
+     * Checks that a file which was read still is that segment. A running node may have freed it and written it again,
+     * so that what looked damaged is a later segment.
+     */
+    public static void requireInLog(Path segment) throws NoSuchFileException {
+        if (Files.notExists(segment)) {
+            throw new NoSuchFileException(segment.toString());
+        }
+    }
+
+    /** All segments of all runs, in the order they were written. */
+    public static SortedMap<Integer, Path> list(Path dir) throws IOException {
+        return list(dir, RealDisk.REAL);
+    }
+
+    public static SortedMap<Integer, Path> list(Path dir, Disk disk) throws IOException {
+        final SortedMap<Integer, Path> segments = new TreeMap<>();
+        for (final Path run : runs(dir, disk)) {
+            try {
+                for (final Path file : disk.list(run, "*")) {
+                    segmentOf(file).ifPresent(segment -> segments.put(segment, file));
+                }
+            } catch (NoSuchFileException compactedAway) {
+                // a log in use has just deleted the run with its last segment
+            }
+        }
+        return segments;
+    }
+
+    /** The directories of all runs, oldest first; what else lies there is none of the log's. */
+    public static List<Path> runs(Path dir, Disk disk) throws IOException {
+        final Path log = logDirectory(dir);
+        if (!Files.isDirectory(log)) {
+            return List.of();
+        }
+        final SortedMap<Long, Path> runs = new TreeMap<>();
+        for (final Path file : disk.list(log, "*")) {
+            final OptionalLong run = runOf(file);
+            if (run.isPresent() && Files.isDirectory(file)) {
+                runs.put(run.getAsLong(), file);
+            }
+        }
+        return List.copyOf(runs.values());
+    }
+
+    private static OptionalLong runOf(Path directory) {
+        final Matcher name = RUN.matcher(FileNames.of(directory));
+        return name.matches() ? OptionalLong.of(Long.parseLong(name.group(1))) : OptionalLong.empty();
+    }
+
+    /** The number of the newest run that has a directory, 0 when there is none. */
+    public static long newestRun(Path dir, Disk disk) throws IOException {
+        final List<Path> runs = runs(dir, disk);
+        return runs.isEmpty() ? 0 : runOf(runs.getLast()).orElseThrow();
+    }
+
+    /** Gives runs the names that they have today; to be called under the directory's lock. */
+    public static void makeNamesPlain(Path dir, Disk disk) throws IOException {
+        FileNames.makePlain(logDirectory(dir), RUN, disk);
+    }
+}

@@ -1,0 +1,32 @@
+package io.balsa.mmap.internal.segment;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.RaftException;
+
+/** Says which bytes of a segment the disk does not give, and why. */
+public final class UnreadableException extends RaftException {
+    private static final long serialVersionUID = 1L;
+
+    private final int position;
+    private final String why;
+
+    UnreadableException(Path file, int position, IOException why) {
+        super(file + " cannot be read at " + position + ": " + Causes.of(why) + "; check the disk, and start this "
+            + "node with BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost", why);
+        this.position = position;
+        this.why = Causes.of(why);
+    }
+
+    /** Returns where in the file the first of these bytes lies. */
+    public int position() {
+        return position;
+    }
+
+    /** Returns what the disk says. */
+    public String why() {
+        return why;
+    }
+}

@@ -1,0 +1,462 @@
+package io.balsa.mmap.internal.snapshot;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.ForwardingDisk;
+import io.balsa.mmap.internal.snapshot.SnapshotFormat.Header;
+import io.balsa.mmap.snapshot.Pace;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.StorageException;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The snapshots of one node, each a file of its own; {@link SnapshotFormat} draws it.
+ *
+ * <p>A snapshot is written under another name, forced, and renamed: what bears a snapshot's name is whole. What the
+ * disk did to it since is looked for when the store is opened: all of the newest is read, of others header and footer.
+ *
+ * <p>Four locks, taken in this order: a thread saves under one while another receives under the second; under the third
+ * either makes its file the newest snapshot; under the fourth files that are kept open are read and closed.
+ * {@link #newest} and {@link #open} need none: a client's virtual thread that waited for one while a disk hangs would
+ * keep its carrier from all others.
+ */
+public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
+    private static final System.Logger LOGGER = GuardedLogger.of(SnapshotFiles.class);
+    private static final int KEPT = 2;
+    private static final int COPY_BYTES = 64 << 10;
+
+    /** A snapshot that may be read; its file is opened when somebody does, and stays open until it goes. */
+    private static final class Kept {
+        private final Snapshot snapshot;
+        private final Path file;
+        private FileChannel channel;
+        private volatile boolean isMissing;
+
+        private Kept(Snapshot snapshot, Path file) {
+            this.snapshot = snapshot;
+            this.file = file;
+        }
+    }
+
+    private final Path directory;
+    private final long clusterId;
+    private final Pace pace;
+    private final Disk disk;
+    private final Object saving = new Object();
+    private final Object receiving = new Object();
+    private final Object keeping = new Object();
+    private final Object reading = new Object();
+    /** Oldest first. Replaced by whoever is keeping, and changed in no other way. */
+    private volatile List<Kept> kept = List.of();
+    private final ByteBuffer copied = SnapshotFormat.buffer(COPY_BYTES);
+    private IncomingSnapshot incoming;
+    private volatile Optional<Snapshot> newest = Optional.empty();
+    private volatile boolean closed;
+    private volatile long reserveBytes;
+    /** Of the thread that calls {@link #look()}. */
+    private boolean wasInPlace = true;
+
+    private SnapshotFiles(Path directory, long clusterId, Pace pace, Disk disk) {
+        this.directory = directory;
+        this.clusterId = clusterId;
+        this.pace = pace;
+        this.disk = disk;
+    }
+
+    /** Looks through the snapshots in {@code dir}, the node's directory. */
+    public static SnapshotFiles open(Path dir, long clusterId, Pace pace, Disk disk) throws IOException {
+        final Path directory = SnapshotDirectory.of(dir);
+        disk.createDirectories(directory);
+        disk.forceDirectory(dir);
+        final SnapshotFiles files = new SnapshotFiles(directory, clusterId, pace, disk);
+        files.recover();
+        return files;
+    }
+
+    private void recover() throws IOException {
+        SnapshotDirectory.makeNamesPlain(directory, disk);
+        for (final Path leftover : SnapshotDirectory.leftovers(directory)) {
+            disk.delete(leftover);
+        }
+        final List<Kept> found = new ArrayList<>();
+        for (final Path file : SnapshotDirectory.list(directory).reversed()) {
+            try {
+                // the newest to its end: a server whose committed entries have rotted must not vote
+                found.addFirst(new Kept(look(file, found.isEmpty()), file));
+            } catch (LogCorruptException damaged) {
+                setAside(file, damaged);
+            }
+        }
+        // A crash may have come after a rename and before its directory was forced.
+        disk.forceDirectory(directory);
+        if (!found.isEmpty()) {
+            keepNewestOf(found);
+        }
+    }
+
+    private Snapshot look(Path file, boolean toItsEnd) {
+        try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
+            final Snapshot snapshot = SnapshotDirectory.check(file, reader, clusterId).snapshot();
+            if (toItsEnd) {
+                reader.verify();
+            }
+            return snapshot;
+        } catch (IOException e) { // perhaps for a moment only, so the file keeps its name
+            throw new StorageException(
+                "snapshot " + file + " cannot be read: " + Causes.of(e) + "; check the disk and its rights, and start "
+                    + "this node with BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost",
+                e);
+        }
+    }
+
+    /**
+     * It must not be taken for a snapshot again, but a person may want to know what happened to it. To the newest such
+     * one alone: a disk that rots must not fill up with what it damaged.
+     */
+    private void setAside(Path file, LogCorruptException why) throws IOException {
+        for (final Path former : SnapshotDirectory.setAside(directory)) {
+            deleteQuietly(former);
+        }
+        final Path aside = SnapshotDirectory.damaged(file);
+        disk.rename(file, aside);
+        LOGGER.log(System.Logger.Level.WARNING, why.getMessage() + " (kept as " + aside.getFileName() + ")");
+    }
+
+    @Override
+    public Optional<Snapshot> newest() {
+        return newest;
+    }
+
+    @Override
+    public boolean isNewestMissing() {
+        final List<Kept> all = kept;
+        return !all.isEmpty() && all.getLast().isMissing;
+    }
+
+    /**
+     * Notices that the newest snapshot or the folder was removed, and makes the folder again. It acts on the second
+     * look in a row that finds the loss, since the node's whole directory may be on its way out. For one thread.
+     */
+    public void look() {
+        final List<Kept> all = kept;
+        final boolean lacksFolder = Files.notExists(directory, LinkOption.NOFOLLOW_LINKS);
+        final boolean lacksFile = !all.isEmpty() && !all.getLast().isMissing && Files.notExists(all.getLast().file)
+            && kept.contains(all.getLast());
+        if (!wasInPlace && lacksFolder) {
+            makeFolderAgain();
+        }
+        if (!wasInPlace && lacksFile) {
+            LOGGER.log(System.Logger.Level.WARNING, all.getLast().file + " was removed, moved or hidden by a mount: "
+                + "this node writes another snapshot if a restart needs one; keep it running until then");
+            all.getLast().isMissing = true;
+        }
+        wasInPlace = !lacksFolder && !lacksFile;
+    }
+
+    private void makeFolderAgain() {
+        try {
+            disk.createDirectory(directory);
+            disk.forceDirectory(directory.toAbsolutePath().getParent());
+        } catch (IOException e) {
+            // the next snapshot fails, and says so
+        }
+    }
+
+    @Override
+    public Snapshot save(long index, long term, long stateHash, SortedSet<Integer> members, StateMachine.View view) {
+        return save(new Header(clusterId, index, term, stateHash, new TreeSet<>(members)), view);
+    }
+
+    @Override
+    public Snapshot save(long index, long term, long stateHash, Membership.Entry members, StateMachine.View view) {
+        return save(new Header(clusterId, index, term, stateHash, members), view);
+    }
+
+    private Snapshot save(Header header, StateMachine.View view) {
+        synchronized (saving) {
+            requireOpen();
+            final Path unfinished = SnapshotDirectory.saving(directory, header.index(), header.term());
+            try {
+                final Snapshot snapshot = write(unfinished, header, view);
+                keep(unfinished, snapshot);
+                return snapshot;
+            } catch (IOException e) {
+                throw new StorageException("snapshot of entry " + header.index() + " in " + directory
+                    + " cannot be saved: " + Causes.of(e)
+                    + "; the log stays as it is, check the disk's space and health", e);
+            } finally {
+                deleteQuietly(unfinished);
+            }
+        }
+    }
+
+    private Snapshot write(Path unfinished, Header header, StateMachine.View view) throws IOException {
+        disk.delete(unfinished);
+        try (PacedFile file = new PacedFile(disk.open(unfinished, StandardOpenOption.CREATE_NEW,
+            StandardOpenOption.WRITE), reserving(unfinished), pace, () -> closed)) {
+            final SnapshotWriter writer = new SnapshotWriter(header, file);
+            try {
+                view.writeTo(writer);
+            } catch (RuntimeException e) {
+                writer.checkDisk(); // a state written out of a lambda wraps what the disk said
+                throw e;
+            }
+            return writer.finish().snapshot();
+        }
+    }
+
+    /** From now on a snapshot that would leave fewer bytes free is neither saved nor received. */
+    public void leaveFree(long bytes) {
+        reserveBytes = bytes;
+    }
+
+    void requireReserve(Path file, long moreBytes) throws IOException {
+        final long reserve = reserveBytes;
+        if (reserve > 0 && disk.usableBytes(file) - moreBytes < reserve) {
+            throw new IOException("it does not fit, since " + (reserve >> 20) + " MiB stay free for the log and the"
+                + " state on disk");
+        }
+    }
+
+    /** A view does not tell its length, so each write looks. */
+    private Disk reserving(Path file) {
+        return new ForwardingDisk(disk) {
+            @Override
+            public int write(FileChannel channel, ByteBuffer source, long position) throws IOException {
+                requireReserve(file, source.remaining());
+                return super.write(channel, source, position);
+            }
+        };
+    }
+
+    /** Makes a forced file the newest snapshot, unless there is a newer one; in place of one of the same entry. */
+    void keep(Path unfinished, Snapshot snapshot) throws IOException {
+        synchronized (keeping) {
+            requireOpen();
+            if (newest.isPresent() && newest.get().index() > snapshot.index()) {
+                deleteQuietly(unfinished);
+                return;
+            }
+            final Path file = SnapshotDirectory.file(directory, snapshot);
+            final Optional<Kept> former = kept.stream()
+                .filter(one -> one.snapshot.index() == snapshot.index()).findFirst();
+            try {
+                disk.rename(unfinished, file);
+                disk.forceDirectory(directory);
+            } catch (IOException e) {
+                if (former.isEmpty() || !former.get().file.equals(file)) {
+                    // It would do no harm, but nothing would ever read it, nor delete it before the next start.
+                    deleteQuietly(file);
+                }
+                throw e;
+            }
+            final List<Kept> all = new ArrayList<>(kept);
+            former.ifPresent(one -> {
+                all.remove(one);
+                closeQuietly(one); // what is open is the file that was there before
+                if (!one.file.equals(file)) {
+                    deleteQuietly(one.file);
+                }
+            });
+            all.add(new Kept(snapshot, file));
+            keepNewestOf(all);
+        }
+    }
+
+    private void keepNewestOf(List<Kept> all) {
+        final int retired = Math.max(0, all.size() - KEPT);
+        kept = List.copyOf(all.subList(retired, all.size()));
+        newest = Optional.of(all.getLast().snapshot); // after what lets it be opened
+        for (final Kept old : all.subList(0, retired)) {
+            closeQuietly(old);
+            deleteQuietly(old.file);
+        }
+    }
+
+    @Override
+    public void discardUpTo(long index) {
+        synchronized (saving) { // so that the end of the store waits for it
+            synchronized (keeping) {
+                requireOpen();
+                final List<Kept> all = kept;
+                newest = newest.filter(snapshot -> snapshot.index() > index);
+                kept = all.stream().filter(one -> one.snapshot.index() > index).toList();
+                for (final Kept old : all.subList(0, all.size() - kept.size())) {
+                    closeQuietly(old);
+                    deleteQuietly(old.file);
+                }
+            }
+        }
+    }
+
+    /** What cannot be deleted takes space, and no more: the next start tries again. */
+    void deleteQuietly(Path file) {
+        try {
+            disk.delete(file);
+        } catch (IOException e) {
+            LOGGER.log(System.Logger.Level.WARNING, file + " cannot be deleted: " + Causes.of(e)
+                + "; the next start tries again");
+        }
+    }
+
+    private void closeQuietly(Kept snapshot) {
+        synchronized (reading) {
+            if (snapshot.channel != null) {
+                try {
+                    snapshot.channel.close();
+                } catch (IOException e) {
+                    LOGGER.log(System.Logger.Level.WARNING, snapshot.file + " cannot be closed: " + Causes.of(e));
+                }
+            }
+        }
+    }
+
+    @Override
+    public Optional<Membership.Entry> membersOf(Snapshot snapshot) {
+        try (SnapshotReader reader = open(snapshot)) {
+            return reader.summary().header().configuration();
+        } catch (IOException e) {
+            throw unreadable(find(snapshot).file, e);
+        }
+    }
+
+    @Override
+    public SnapshotReader open(Snapshot snapshot) {
+        final Path file = find(snapshot).file;
+        try {
+            final SnapshotReader reader = SnapshotReader.open(file, disk);
+            try {
+                SnapshotDirectory.check(file, reader, clusterId);
+            } catch (LogCorruptException e) {
+                reader.close();
+                throw e;
+            }
+            return reader;
+        } catch (NoSuchFileException e) {
+            throw gone(snapshot); // retired since it was found
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    @Override
+    public void read(Snapshot snapshot, long from, MutableDirectBuffer target, int offset, int length) {
+        if (from < 0 || length < 0 || from + length > snapshot.length()) {
+            throw new IllegalArgumentException("bytes " + from + ".." + (from + length) + " of a snapshot of "
+                + snapshot.length());
+        }
+        synchronized (reading) {
+            final Kept source = find(snapshot);
+            try {
+                copy(source, from, target, offset, length);
+            } catch (IOException e) {
+                throw unreadable(source.file, e);
+            }
+        }
+    }
+
+    private void copy(Kept source, long from, MutableDirectBuffer target, int offset, int length) throws IOException {
+        if (source.channel == null || !source.channel.isOpen()) {
+            source.channel = disk.open(source.file, StandardOpenOption.READ);
+        }
+        int done = 0;
+        while (done < length) {
+            copied.clear().limit(Math.min(COPY_BYTES, length - done));
+            final int read = disk.read(source.channel, copied, from + done);
+            if (read < 0) {
+                throw new IOException("ends at " + (from + done) + " of " + source.snapshot.length() + " bytes");
+            }
+            target.putBytes(offset + done, copied, 0, read);
+            done += read;
+        }
+    }
+
+    private Kept find(Snapshot snapshot) {
+        requireOpen();
+        for (final Kept one : kept) {
+            if (one.snapshot.equals(snapshot)) {
+                return one;
+            }
+        }
+        throw gone(snapshot);
+    }
+
+    private StorageException gone(Snapshot snapshot) {
+        return new StorageException("snapshot of entry " + snapshot.index() + " is gone from " + directory
+            + "; take the newest one");
+    }
+
+    private static StorageException unreadable(Path file, IOException e) {
+        return new StorageException("snapshot " + file + " cannot be read: " + Causes.of(e)
+            + "; check the disk's health", e);
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new StorageException("snapshots in " + directory + " are closed; open the storage again");
+        }
+    }
+
+    @Override
+    public Receiving receive(Snapshot snapshot) {
+        synchronized (receiving) {
+            requireOpen();
+            if (incoming == null || !incoming.goesOnWith(snapshot)) {
+                if (incoming != null) {
+                    incoming.discard();
+                }
+                incoming = IncomingSnapshot.begin(this, directory, snapshot, disk, pace, () -> closed, receiving);
+            }
+            return incoming;
+        }
+    }
+
+    /** Whether the bytes of a file are the snapshot that was announced, all of them. */
+    boolean isWhole(Path file, Snapshot announced) throws IOException {
+        try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
+            if (reader.summary().header().clusterId() != clusterId
+                || !reader.summary().snapshot().equals(announced)) {
+                return false;
+            }
+            reader.verify();
+            return true;
+        } catch (LogCorruptException damaged) {
+            return false;
+        } catch (RaftException unreadable) { // of a version that a newer leader writes; this node goes on without it
+            throw new StorageException(unreadable.getMessage(), unreadable);
+        }
+    }
+
+    /** Ends what is being saved or received, and waits until it has ended. */
+    @Override
+    public void close() {
+        closed = true;
+        synchronized (saving) {
+            synchronized (receiving) {
+                if (incoming != null) {
+                    incoming.discard();
+                }
+                kept.forEach(this::closeQuietly);
+            }
+        }
+    }
+}

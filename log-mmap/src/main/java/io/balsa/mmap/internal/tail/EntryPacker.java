@@ -1,0 +1,94 @@
+package io.balsa.mmap.internal.tail;
+
+import java.nio.ByteBuffer;
+
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.record.EntriesEncoder;
+import io.balsa.mmap.record.RecordHeaderEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Packs a run of short entries from the {@link Tail} into one record. Belongs to the log thread. */
+public final class EntryPacker {
+    /** The longest record. A cold read of one entry reads and verifies that much at most. */
+    public static final int MOST_BYTES = 16 << 10;
+
+    private final Tail tail;
+    private final ByteBuffer bytes = ByteBuffer.allocateDirect(MOST_BYTES);
+    private final UnsafeBuffer record = new UnsafeBuffer(bytes);
+    private final RecordHeaderEncoder header = new RecordHeaderEncoder();
+    private final EntriesEncoder entries = new EntriesEncoder();
+    private final RecordEntries source = new RecordEntries();
+    private int length;
+    private int count;
+    private long lastEntry;
+
+    public EntryPacker(Tail tail) {
+        this.tail = tail;
+    }
+
+    /**
+     * Packs the entries from an item on, as long as they have its term and fit.
+     *
+     * @param from  the position of an item that is no padding
+     * @param until the position before which items may be read
+     * @return the position behind what was packed: {@code from} if that item needs a record of its own
+     */
+    public long pack(long from, long until) {
+        final UnsafeBuffer first = tail.buffer(from);
+        if (!RecordEntries.areIn(first, tail.record(from))) {
+            return from;
+        }
+        final long firstIndex = Records.entryIndex(first, tail.record(from));
+        final long term = Records.entryTerm(first, tail.record(from));
+        entries.wrapAndApplyHeader(record, 0, header).firstIndex(firstIndex).term(term).entryCount(0);
+        length = RecordEntries.RUN_OVERHEAD;
+        count = 0;
+        long position = from;
+        while (position != until && (tail.recordLength(position) == 0 || add(position, term))) {
+            position = tail.next(position);
+        }
+        RecordEntries.putCount(record, 0, count);
+        header.bodyLength(length - Records.HEADER).version(Records.ENTRIES_VERSION);
+        return position;
+    }
+
+    /** Adds all entries of an item, or none. Behind the first entry's kind and length, its bytes are copied as is. */
+    private boolean add(long position, long term) {
+        final UnsafeBuffer buffer = tail.buffer(position);
+        final int item = tail.record(position);
+        if (!RecordEntries.areIn(buffer, item) || Records.entryTerm(buffer, item) != term) {
+            return false;
+        }
+        source.wrap(buffer, item);
+        final int rest = item + tail.recordLength(position) - source.offset();
+        if (length + RecordEntries.ENTRY_OVERHEAD + rest > MOST_BYTES) {
+            return false;
+        }
+        RecordEntries.putEntryHeader(record, length, source.kind(), source.length());
+        record.putBytes(length + RecordEntries.ENTRY_OVERHEAD, buffer, source.offset(), rest);
+        length += RecordEntries.ENTRY_OVERHEAD + rest;
+        count += (int) (source.lastIndex() - source.index()) + 1;
+        lastEntry = position;
+        return true;
+    }
+
+    /** Returns the buffer that begins with the record. */
+    public UnsafeBuffer record() {
+        return record;
+    }
+
+    /** Returns a view of that buffer whose limits the caller may move. */
+    public ByteBuffer bytes() {
+        return bytes;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /** Returns the position in the tail of the last item that was packed. */
+    public long lastEntry() {
+        return lastEntry;
+    }
+}

@@ -1,0 +1,212 @@
+package io.balsa.mmap.internal.tail;
+
+import java.nio.ByteBuffer;
+
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import io.balsa.mmap.record.CompactionEncoder;
+import io.balsa.mmap.record.EntriesEncoder;
+import io.balsa.mmap.record.EntryEncoder;
+import io.balsa.mmap.record.RecordHeaderEncoder;
+import io.balsa.mmap.record.ResetEncoder;
+import io.balsa.mmap.record.TruncateEncoder;
+import io.balsa.raft.spi.RaftLog;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The newest records in memory, as a ring of items. The loop thread builds records here, entries are replicated and
+ * applied from here, and the log thread seals and copies them to disk.
+ *
+ * <pre>
+ *   0            4              8           16
+ *  +------------+--------------+-----------+----------------------------+
+ *  | item bytes | record bytes | location  | record: header, body ...   |   aligned to 8; record bytes 0: padding
+ *  +------------+--------------+-----------+----------------------------+
+ *   loop         loop           log thread  loop; header sealed by the log thread
+ * </pre>
+ *
+ * <p>An item holds one entry, a {@link TailRun run} of short ones, or another record.
+ *
+ * <p>A position counts bytes since the log was opened; its low bits are the offset in the ring. The loop thread alone
+ * gives space free, and only behind what is durable, so what the log thread reads stays where it is. The ring
+ * starts small; {@code TailGrowth} replaces it.
+ */
+public final class Tail {
+    static final int ITEM_HEADER = 16;
+    private static final int ALIGNMENT = 8;
+    private static final int RECORD_LENGTH = 4;
+    private static final int LOCATION = 8;
+
+    /** Holds the items from a position on; earlier ones are in the ring that it replaced. */
+    private static final class Ring {
+        final long from;
+        final int capacity;
+        final ByteBuffer bytes;
+        final UnsafeBuffer buffer;
+        Ring older;
+
+        Ring(long from, ByteBuffer memory, Ring older) {
+            this.from = from;
+            this.capacity = memory.capacity();
+            this.buffer = new UnsafeBuffer(memory);
+            this.bytes = memory.duplicate();
+            this.older = older;
+        }
+
+        int offset(long position) {
+            return (int) position & (capacity - 1);
+        }
+    }
+
+    private volatile Ring newest;
+    private final RecordHeaderEncoder header = new RecordHeaderEncoder();
+    private final EntryEncoder entry = new EntryEncoder();
+    private final EntriesEncoder entries = new EntriesEncoder();
+    private final TruncateEncoder truncate = new TruncateEncoder();
+    private final CompactionEncoder compaction = new CompactionEncoder();
+    private final ResetEncoder reset = new ResetEncoder();
+
+    public Tail(int capacity) {
+        newest = new Ring(0, ByteBuffer.allocateDirect(capacity), null);
+    }
+
+    public int capacity() {
+        return newest.capacity;
+    }
+
+    /** Puts the items from {@code position} on into a larger ring. Earlier ones stay where the log thread has them. */
+    public void growAt(long position, ByteBuffer larger) {
+        newest = new Ring(position, larger, newest);
+    }
+
+    /** Whether items of the newest ring have been given free already. */
+    public boolean hasLapped(long head) {
+        return head > newest.from;
+    }
+
+    /** Lets go of the smaller rings once {@code head} is a lap beyond them. */
+    public void dropRingsBefore(long head) {
+        final Ring ring = newest;
+        if (ring.older != null && head - ring.from > ring.capacity) {
+            ring.older = null;
+        }
+    }
+
+    private Ring ringOf(long position) {
+        Ring ring = newest;
+        while (position < ring.from) {
+            ring = ring.older;
+        }
+        return ring;
+    }
+
+    /** Returns the buffer that holds the item at {@code position}. */
+    public UnsafeBuffer buffer(long position) {
+        return ringOf(position).buffer;
+    }
+
+    /** Returns a view of that buffer whose limits belong to the log thread. */
+    public ByteBuffer bytes(long position) {
+        return ringOf(position).bytes;
+    }
+
+    /** The most entries the ring can hold. */
+    public static int maxEntries(int capacity) {
+        return capacity / itemLength(Records.ENTRY_OVERHEAD);
+    }
+
+    public static int itemLength(int recordLength) {
+        return BitUtil.align(ITEM_HEADER + recordLength, ALIGNMENT);
+    }
+
+    /** Where an item of a record of this length begins if it goes behind {@code position}: records never wrap. */
+    public long start(long position, int recordLength) {
+        final int toEnd = newest.capacity - newest.offset(position);
+        return itemLength(recordLength) <= toEnd ? position : position + toEnd;
+    }
+
+    /** Builds the item of an entry at {@code start}, which {@link #start} gave for {@code position}. */
+    public void putEntry(long position, long start, long index, long term, byte kind, DirectBuffer command, int offset,
+                         int length) {
+        final int record = claim(position, start, Records.ENTRY_OVERHEAD + length);
+        entry.wrapAndApplyHeader(newest.buffer, record, header)
+            .index(index).term(term).kind(kind).putCommand(command, offset, length);
+        header.bodyLength(Records.ENTRY_OVERHEAD + length - Records.HEADER);
+        if (kind > RaftLog.COMMAND) {
+            header.version(Records.CONFIGURATION_VERSION);
+        }
+    }
+
+    /** Builds the item of a run that has no entry yet. */
+    void putRun(long position, long start, long firstIndex, long term) {
+        final int record = claim(position, start, RecordEntries.RUN_OVERHEAD);
+        entries.wrapAndApplyHeader(newest.buffer, record, header).firstIndex(firstIndex).term(term).entryCount(0);
+    }
+
+    /** Sets the lengths of an item that the log thread has not been given yet. */
+    static void resize(UnsafeBuffer buffer, int record, int itemLength, int recordLength) {
+        buffer.putInt(record - ITEM_HEADER, itemLength);
+        buffer.putInt(record - ITEM_HEADER + RECORD_LENGTH, recordLength);
+    }
+
+    /** Builds the item of a truncation. */
+    public void putTruncate(long position, long start, long fromIndex) {
+        final int record = claim(position, start, Records.HEADER + TruncateEncoder.BLOCK_LENGTH);
+        truncate.wrapAndApplyHeader(newest.buffer, record, header).fromIndex(fromIndex);
+        header.bodyLength(TruncateEncoder.BLOCK_LENGTH);
+    }
+
+    /** Builds the item that says that entries up to {@code baseIndex} may be missing. */
+    public void putCompaction(long position, long start, long baseIndex, long baseTerm, long lastIndex) {
+        final int record = claim(position, start, Records.HEADER + CompactionEncoder.BLOCK_LENGTH);
+        compaction.wrapAndApplyHeader(newest.buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm)
+            .lastIndex(lastIndex);
+        header.bodyLength(CompactionEncoder.BLOCK_LENGTH);
+    }
+
+    /** Builds the item of a reset. */
+    public void putReset(long position, long start, long baseIndex, long baseTerm) {
+        final int record = claim(position, start, Records.HEADER + ResetEncoder.BLOCK_LENGTH);
+        reset.wrapAndApplyHeader(newest.buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm);
+        header.bodyLength(ResetEncoder.BLOCK_LENGTH);
+    }
+
+    private int claim(long position, long start, int recordLength) {
+        if (start != position) {
+            resize(newest.buffer, record(position), (int) (start - position), 0);
+        }
+        final int record = record(start);
+        resize(newest.buffer, record, itemLength(recordLength), recordLength);
+        return record;
+    }
+
+    /** The position behind the item at {@code position}. */
+    public long next(long position) {
+        final Ring ring = ringOf(position);
+        return position + ring.buffer.getInt(ring.offset(position));
+    }
+
+    /** The offset in {@link #buffer} of the item's record. */
+    public int record(long position) {
+        return ringOf(position).offset(position) + ITEM_HEADER;
+    }
+
+    /** 0 when the item is padding. */
+    public int recordLength(long position) {
+        final Ring ring = ringOf(position);
+        return ring.buffer.getInt(ring.offset(position) + RECORD_LENGTH);
+    }
+
+    public void location(long position, long location) {
+        final Ring ring = ringOf(position);
+        ring.buffer.putLong(ring.offset(position) + LOCATION, location);
+    }
+
+    /** Where the record lies on disk; to be asked for durable items only. */
+    public long location(long position) {
+        final Ring ring = ringOf(position);
+        return ring.buffer.getLong(ring.offset(position) + LOCATION);
+    }
+}

@@ -1,0 +1,90 @@
+package io.balsa.mmap.internal.tail;
+
+import io.balsa.mmap.internal.segment.RecordEntries;
+import io.balsa.mmap.internal.segment.Records;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Gathers short entries of one term in the newest item of the {@link Tail}, in the form that they have on disk. So the
+ * log thread copies, and the loop gives free, a run at a time. Belongs to the loop thread.
+ *
+ * <p>The item takes at least {@link #LEAST_BYTES} for each entry, which keeps {@link Tail#maxEntries} true.
+ */
+public final class TailRun {
+    public static final long NONE = -1;
+
+    /** Bounds the walk to an entry within its run, and the space that a packed record leaves unused. */
+    private static final int MOST_BYTES = 4 << 10;
+    private static final int LEAST_BYTES = Tail.itemLength(Records.ENTRY_OVERHEAD);
+
+    private final Tail tail;
+    private UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    private long start;
+    private long term;
+    private int record;
+    private int recordLength;
+    /** 0 once the run is closed. */
+    private int count;
+    /** How long the item may become. */
+    private int room;
+
+    public TailRun(Tail tail) {
+        this.tail = tail;
+    }
+
+    /** Returns whether a command is short enough to begin a run. */
+    public static boolean takes(int length) {
+        return length <= MOST_BYTES / 2;
+    }
+
+    /** Returns the length of the record of a run with one command. */
+    public static int recordLength(int length) {
+        return RecordEntries.RUN_OVERHEAD + RecordEntries.ENTRY_OVERHEAD + length;
+    }
+
+    /** Begins a run at {@code at}, which {@link Tail#start} gave for {@code position} and its first command. */
+    public void begin(long position, long at, long firstIndex, long ofTerm) {
+        tail.putRun(position, at, firstIndex, ofTerm);
+        buffer = tail.buffer(at);
+        start = at;
+        term = ofTerm;
+        record = tail.record(at);
+        recordLength = RecordEntries.RUN_OVERHEAD;
+        room = Math.min(MOST_BYTES, buffer.capacity() - (record - Tail.ITEM_HEADER));
+    }
+
+    /** Completes the item's headers, before the log thread gets it or another item follows it. */
+    public void close() {
+        if (count > 0) {
+            RecordEntries.putCount(buffer, record, count);
+            Tail.resize(buffer, record, itemLength(recordLength, count), recordLength);
+            count = 0;
+        }
+    }
+
+    /** Returns where the item would end with one more entry; {@link #NONE} if that needs another item. */
+    public long endWith(long entryTerm, int length) {
+        final int itemLength = itemLength(recordLength + RecordEntries.ENTRY_OVERHEAD + length, count + 1);
+        final boolean isOpen = count > 0 && buffer.capacity() == tail.capacity(); // a larger ring begins behind it
+        return isOpen && itemLength <= room && entryTerm == term ? start + itemLength : NONE;
+    }
+
+    /** Adds an entry that the tail has room for, and returns where the item ends now. */
+    public long add(byte kind, DirectBuffer command, int offset, int length) {
+        final int entry = record + recordLength;
+        buffer.putBytes(entry + RecordEntries.ENTRY_OVERHEAD, command, offset, length); // first, as it may throw
+        RecordEntries.putEntryHeader(buffer, entry, kind, length);
+        recordLength += RecordEntries.ENTRY_OVERHEAD + length;
+        return start + itemLength(recordLength, ++count);
+    }
+
+    /** Returns the position of the item. */
+    public long start() {
+        return start;
+    }
+
+    private static int itemLength(int recordLength, int entries) {
+        return Math.max(Tail.itemLength(recordLength), entries * LEAST_BYTES);
+    }
+}

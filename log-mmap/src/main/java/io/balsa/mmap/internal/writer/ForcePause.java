@@ -1,0 +1,44 @@
+package io.balsa.mmap.internal.writer;
+
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.mmap.internal.tail.Progress;
+
+/**
+ * Keeps the starts of two forces apart where entries count in memory. Nobody waits for such a force as a rule, and one
+ * after the other they would take the processors from the commands. The loop thread ends the pause for what does wait.
+ */
+public final class ForcePause {
+    private final Progress progress;
+    private final long pauseNs;
+    /** The items of the tail before this position are to be forced at once. Written by the loop thread. */
+    private volatile long urgent;
+    private long endNs = System.nanoTime();
+
+    ForcePause(Progress progress, long pauseNs) {
+        this.progress = progress;
+        this.pauseNs = pauseNs;
+    }
+
+    /** Lets no item before a position wait, and returns whether the log thread must be woken for that. */
+    public boolean endBefore(long position) {
+        if (pauseNs == 0 || position <= urgent) {
+            return false;
+        }
+        urgent = position;
+        return true;
+    }
+
+    /** Waits until the items from {@code written} on may be forced. Called by the log thread. */
+    void await(long written) {
+        if (pauseNs == 0) {
+            return;
+        }
+        long nowNs = System.nanoTime();
+        while (endNs - nowNs > 0 && urgent <= written && !progress.closing() && !progress.poisoned()) {
+            LockSupport.parkNanos(this, endNs - nowNs);
+            nowNs = System.nanoTime();
+        }
+        endNs = nowNs + pauseNs;
+    }
+}

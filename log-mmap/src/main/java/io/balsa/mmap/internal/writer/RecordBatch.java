@@ -1,0 +1,93 @@
+package io.balsa.mmap.internal.writer;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+import io.balsa.mmap.internal.segment.SegmentSpace;
+import io.balsa.mmap.internal.segment.SegmentView;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Records on their way into a segment, framed as Chronicle Queue frames its documents. Those of a batch go there
+ * together, and are durable when the call returns that writes them; only if they are too long for that are some written
+ * before. Belongs to the log thread.
+ */
+final class RecordBatch {
+    private static final int WORD = SegmentView.WORD;
+
+    private final Journal journal;
+    private final ActiveSegment active;
+    private final ByteBuffer staged;
+
+    // Where the first word that is staged belongs.
+    private int stagedFrom;
+    private int position;
+
+    RecordBatch(Journal journal, ActiveSegment active) {
+        this.journal = journal;
+        this.active = active;
+        this.staged = ByteBuffer.allocateDirect(active.stepBytes()).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /**
+     * Begins a segment with a record, which is written at once.
+     *
+     * @return where in the segment's file the record lies
+     */
+    int begin(UnsafeBuffer buffer, int length) throws IOException {
+        final int payload = journal.begin(buffer, length);
+        position = payload + length;
+        stagedFrom = SegmentSpace.fileEnd(position);
+        return payload;
+    }
+
+    /**
+     * Adds a record.
+     *
+     * @param bytes holds it; its limits are moved
+     * @return where in the segment's file the record comes to lie
+     */
+    int add(ByteBuffer bytes, int offset, int length) throws IOException {
+        final int footprint = SegmentSpace.footprint(length);
+        if (footprint > staged.remaining()) {
+            writeStaged();
+        }
+        final int payload = stagedFrom + staged.position() + WORD;
+        position = payload + length;
+        staged.putInt(length);
+        bytes.limit(offset + length).position(offset);
+        if (footprint > staged.capacity()) {
+            writeStaged();
+            active.write(bytes, payload);
+            stagedFrom = SegmentSpace.fileEnd(position);
+        } else {
+            staged.put(bytes);
+            while (staged.position() % WORD != 0) {
+                staged.put((byte) 0);
+            }
+        }
+        return payload;
+    }
+
+    private void writeStaged() throws IOException {
+        active.write(staged.flip(), stagedFrom);
+        advance();
+    }
+
+    /** Writes what was added and makes it durable. */
+    void force() throws IOException {
+        active.writeAndForce(staged.flip(), stagedFrom);
+        advance();
+    }
+
+    private void advance() {
+        stagedFrom += staged.limit();
+        staged.clear();
+    }
+
+    /** Where the last record ends in the segment's file, written or not. */
+    int position() {
+        return position;
+    }
+}

@@ -1,0 +1,90 @@
+package io.balsa.mmap.internal.writer;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+import io.balsa.mmap.internal.disk.Disk;
+
+/**
+ * Writes a batch and forces it with one call, past Chronicle Queue, whose mappings of the file show the bytes at once.
+ *
+ * <p>A page that is written through a mapping costs a fault when it is written to again after a force, and each force
+ * of it an interrupt of all processors that run this process, while a page written by a call costs neither.
+ */
+final class SegmentByCalls implements ActiveSegment {
+    private final Disk disk;
+    private final ZeroedAhead zeros;
+    private final StaleBytes stale;
+    private FileChannel channel;
+    /** What is written here is durable when the call returns; null where a write may have to be done again. */
+    private FileChannel forced;
+    private boolean written;
+
+    SegmentByCalls(Disk disk, ZeroedAhead zeros, StaleBytes stale) {
+        this.disk = disk;
+        this.zeros = zeros;
+        this.stale = stale;
+    }
+
+    @Override
+    public int stepBytes() {
+        return STEP_BYTES;
+    }
+
+    @Override
+    public void begin(Path file, int payload, int end) throws IOException {
+        close();
+        channel = disk.open(file, StandardOpenOption.WRITE);
+        if (disk.writesInPlace(file.getParent())) {
+            forced = disk.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+        }
+        disk.force(channel, true);
+    }
+
+    @Override
+    public void write(ByteBuffer bytes, int position) throws IOException {
+        reach(position + bytes.remaining());
+        int at = position;
+        while (bytes.hasRemaining()) {
+            at += disk.write(channel, bytes, at);
+            written = true;
+        }
+    }
+
+    @Override
+    public void writeAndForce(ByteBuffer bytes, int position) throws IOException {
+        if (written || forced == null) {
+            write(bytes, position);
+            if (written) {
+                disk.force(channel, false);
+                written = false;
+            }
+            return;
+        }
+        reach(position + bytes.remaining());
+        int at = position;
+        while (bytes.hasRemaining()) {
+            at += disk.writeForced(forced, bytes, at);
+        }
+    }
+
+    private void reach(int end) throws IOException {
+        zeros.reach(end);
+        stale.blankBehind(end);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (channel != null) {
+            channel.close();
+            channel = null;
+        }
+        if (forced != null) {
+            forced.close();
+            forced = null;
+        }
+    }
+}

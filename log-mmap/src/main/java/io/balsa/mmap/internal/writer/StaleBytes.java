@@ -1,0 +1,95 @@
+package io.balsa.mmap.internal.writer;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.segment.SegmentSpace;
+import org.agrona.BitUtil;
+
+/**
+ * Writes zeros over what a reused segment holds from its former use, page by page just before records go there. So
+ * Chronicle Queue and every reader find a zero word behind the last record, and the kernel never reads an old page only
+ * to change a part of it. The records replace the zeros in the page cache, so the disk gets each page once. Belongs to
+ * the log thread.
+ */
+final class StaleBytes implements Closeable {
+    /** So much of a reused file is blank before the library gets it: its header and index, and the first record. */
+    static final int BLANK_HEAD = SegmentSpace.BEGIN + SegmentSpace.PAGE;
+
+    private static final int PAGE = SegmentSpace.PAGE;
+    private static final int STEP = 64 << 10;
+
+    private final Disk disk;
+    private final ByteBuffer blank = ByteBuffer.allocateDirect(STEP);
+    /** Of the segment in use, if that was used before; else null. */
+    private FileChannel channel;
+    /** Where the stale bytes begin: always at a page, and behind the word that follows the records. */
+    private int staleFrom;
+
+    StaleBytes(Disk disk) {
+        this.disk = disk;
+    }
+
+    /** Goes over to another segment, which holds its first record. */
+    void begin(Path file, boolean isReused) throws IOException {
+        close();
+        if (isReused) {
+            channel = disk.open(file, StandardOpenOption.WRITE);
+            staleFrom = BLANK_HEAD;
+        }
+    }
+
+    /** Returns whether the segment in use has any. */
+    boolean arePresent() {
+        return channel != null;
+    }
+
+    /** Blanks all new pages of records that are about to be stored through a mapping, up to {@code end}. */
+    void blankUpTo(int end) throws IOException {
+        if (channel != null) {
+            zeroPages(channel, staleFrom, end / PAGE * PAGE);
+            blankBehind(end);
+        }
+    }
+
+    /** Blanks only the page in which records will end, for a call that replaces the pages before it as a whole. */
+    void blankBehind(int end) throws IOException {
+        if (channel != null) {
+            // The library clears 8 bytes behind a record. Each page stays apart, since later batches force it again.
+            final int to = BitUtil.align(end + Long.BYTES, PAGE);
+            for (int page = Math.max(staleFrom, end / PAGE * PAGE); page < to; page += PAGE) {
+                zeroPages(channel, page, page + PAGE);
+            }
+            staleFrom = Math.max(staleFrom, to);
+        }
+    }
+
+    /** Writes zeros over whole pages of a file, in few calls. */
+    void zeroPages(FileChannel file, int from, int to) throws IOException {
+        for (int at = from; at < to;) {
+            final int length = Math.min(STEP - at % STEP, to - at);
+            disk.zero(file, blank.clear().limit(length), at);
+            at += length;
+        }
+    }
+
+    /** Makes the zeros behind the last record durable, which may lie in a page of their own. */
+    void forceZeros() throws IOException {
+        if (channel != null) {
+            disk.force(channel, false);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (channel != null) {
+            channel.close();
+            channel = null;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/**
+ * Brings records to the disk. {@code LogWriter} is the log thread, which writes through an {@code ActiveSegment};
+ * {@code SegmentPreparer} allocates, reuses and frees segments on a thread of its own.
+ */
+package io.balsa.mmap.internal.writer;

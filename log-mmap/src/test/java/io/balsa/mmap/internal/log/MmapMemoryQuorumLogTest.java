@@ -1,0 +1,68 @@
+package io.balsa.mmap.internal.log;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.mmap.Directories;
+import io.balsa.mmap.Form;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.Seams;
+import io.balsa.mmap.StalledDisk;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.testkit.contract.MemoryQuorumLogContract;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The memory-mapped log keeps the contract of a log whose entries count in memory. */
+@ParameterizedClass
+@EnumSource(Form.class)
+class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
+    @Parameter
+    private Form form;
+    @TempDir
+    private Path temp;
+    private Path dir;
+    private final StalledDisk disk = new StalledDisk();
+    private final List<MmapStorage> opened = new ArrayList<>();
+
+    @Override
+    protected RaftLog open() {
+        if (dir == null) {
+            dir = temp.resolve("node");
+            form.formatted(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
+        }
+        opened.add(Seams.open(dir, Directories.SMALL.withWriter(form.writer()), disk));
+        return opened.getLast().log();
+    }
+
+    @Override
+    protected void crash() {
+        dir = Directories.asKilledNow(dir, temp.resolve("copy-" + opened.size()), disk);
+    }
+
+    @Override
+    protected void work() {
+        Directories.pause();
+    }
+
+    @Override
+    protected void holdForcesBack() {
+        disk.stall();
+    }
+
+    @Override
+    protected void letForcesEnd() {
+        disk.goOn();
+    }
+
+    @AfterEach
+    void closeAll() {
+        disk.goOn();
+        opened.forEach(MmapStorage::close);
+    }
+}

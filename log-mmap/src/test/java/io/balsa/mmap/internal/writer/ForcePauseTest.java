@@ -1,0 +1,128 @@
+package io.balsa.mmap.internal.writer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+import io.balsa.mmap.Directories;
+import io.balsa.mmap.Form;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.testkit.MemoryDir;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Forces keep their distance where entries count in memory, unless something waits for one. */
+@Timeout(60)
+class ForcePauseTest {
+    /** So many pauses take longer than a test may. */
+    private static final int ROUNDS = 120;
+    private static final MmapConfig LONGEST = Directories.SMALL.withForcePause(Duration.ofSeconds(1));
+
+    @TempDir(factory = MemoryDir.class)
+    private Path temp;
+
+    /** What ends a pause. */
+    enum Cause {
+        ASKED(RaftLog::forceSoon),
+        MEMBERS(log -> log.append(1, RaftLog.CONFIGURATION, new UnsafeBuffer(new byte[1]), 0, 1)),
+        COMPACTION(log -> log.compact(log.forcedIndex(), 0)),
+        FILLING_TAIL(log -> {
+            for (int i = 0; i < 3; i++) {
+                Directories.await("room", () -> log.roomFor(50_000) == RaftLog.Room.YES);
+                Directories.append(log, 1, 50_000);
+            }
+        });
+
+        @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
+        private final Consumer<RaftLog> action;
+
+        Cause(Consumer<RaftLog> action) {
+            this.action = action;
+        }
+    }
+
+    private MmapStorage open(Durability durability, MmapConfig config) {
+        final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"), Directories.IDENTITY.with(durability));
+        return MmapStorage.open(dir, config);
+    }
+
+    private static void awaitForced(RaftLog log, long index) {
+        Directories.await("entry " + index, () -> log.pollPersisted((counted, term) -> {}) >= 0
+            && log.forcedIndex() >= index);
+    }
+
+    @Test
+    void forcesBeginAPauseApart() {
+        final Duration pause = Duration.ofMillis(20);
+        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, Directories.SMALL.withForcePause(pause))) {
+            final long openedNs = System.nanoTime();
+            for (int i = 0; i < 11; i++) {
+                Directories.append(storage.log(), 1, 8);
+                awaitForced(storage.log(), storage.log().lastIndex());
+            }
+            assertTrue(System.nanoTime() - openedNs >= 10 * pause.toNanos());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void nothingThatWaitsForAForceWaitsForThePause(Cause cause) {
+        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, LONGEST)) {
+            final RaftLog log = storage.log();
+            Directories.append(log, 1, 8);
+            awaitForced(log, 1);
+            for (int i = 0; i < ROUNDS; i++) {
+                Directories.await("room", () -> log.roomFor(100) == RaftLog.Room.YES);
+                Directories.append(log, 1, 8);
+                final long waiting = log.lastIndex();
+                cause.action.accept(log);
+                awaitForced(log, waiting);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noForcePausesUnderForcedDurabilityOrWithoutAPause(Durability durability) {
+        final MmapConfig config = durability == Durability.FORCED ? LONGEST : LONGEST.withForcePause(Duration.ZERO);
+        try (MmapStorage storage = open(durability, config)) {
+            for (int i = 0; i < ROUNDS; i++) {
+                Directories.append(storage.log(), 1, 8);
+                awaitForced(storage.log(), storage.log().lastIndex());
+            }
+            assertEquals(ROUNDS, storage.log().forces().count());
+        }
+    }
+
+    @Test
+    void aCloseEndsThePause() throws InterruptedException {
+        final Progress progress = new Progress();
+        final ForcePause pause = new ForcePause(progress, Duration.ofDays(1).toNanos());
+        pause.await(0);
+        final Thread waiting = Thread.ofPlatform().daemon().start(() -> pause.await(0));
+        Directories.await("the pause", () -> LockSupport.getBlocker(waiting) == pause);
+        progress.close();
+        LockSupport.unpark(waiting);
+        assertTrue(waiting.join(Duration.ofMinutes(1)));
+    }
+
+    @Test
+    void thePauseIsBoundedSoThatForcingCannotBeTurnedOff() {
+        assertEquals(Duration.ofMillis(5), MmapConfig.defaults().forcePause());
+        assertThrows(IllegalArgumentException.class, () -> LONGEST.withForcePause(Duration.ofMillis(1_001)));
+        assertThrows(IllegalArgumentException.class, () -> LONGEST.withForcePause(Duration.ofMillis(-1)));
+    }
+}
