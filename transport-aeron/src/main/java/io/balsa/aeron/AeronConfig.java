@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.balsa.aeron.internal.Endpoints;
 import org.jspecify.annotations.NullMarked;
 
 /**

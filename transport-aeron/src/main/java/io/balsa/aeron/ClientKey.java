@@ -5,6 +5,8 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 
+import io.balsa.aeron.internal.ClientSecret;
+import io.balsa.aeron.internal.KeyFile;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -14,6 +14,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 import io.balsa.aeron.ClientGrant.Right;
+import io.balsa.aeron.internal.ClientSecret;
+import io.balsa.aeron.internal.KeyFile;
+import io.balsa.aeron.internal.link.KeyWatch;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 import io.balsa.aeron.internal.Hmac;
+import io.balsa.aeron.internal.KeyFile;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

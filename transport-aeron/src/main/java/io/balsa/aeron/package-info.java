@@ -1,6 +1,9 @@
 /**
  * Carries Raft frames over Aeron UDP, with an embedded media driver and without a thread of its own.
  *
+ * <p>This package has the API. The other classes named here are below {@code io.balsa.aeron.internal}, whose page lists
+ * the layers.
+ *
  * <pre>
  *  node A, loop thread                                                      node B, loop thread
  *  +--------------------------------------------+                  +-----------------------------+

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.contract.TransportContract;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,5 +1,7 @@
 package io.balsa.aeron;
 
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
+
 /** Frames as one datagram each, as on loopback. */
 class AeronTransportTest extends AeronContract {
     AeronTransportTest() {

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 
 /** Makes a transport treat loopback as a network: short datagrams, reports and congestion control. */
 class BetweenHosts implements EmbeddedAeron.Tuning {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.aeron.internal.Hmac;
+import io.balsa.aeron.internal.KeyFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;

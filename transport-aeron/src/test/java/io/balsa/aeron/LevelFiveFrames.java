@@ -3,6 +3,7 @@ package io.balsa.aeron;
 import java.util.HexFormat;
 import java.util.List;
 
+import io.balsa.aeron.internal.flow.Report;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
+import io.balsa.aeron.internal.address.AddressLookup;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.ProfileSizes;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.EpochClock;

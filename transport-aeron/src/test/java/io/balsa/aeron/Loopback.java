@@ -7,14 +7,14 @@ import java.util.TreeMap;
 import io.balsa.raft.testkit.FreePorts;
 
 /** Nodes on free ports of 127.0.0.1, with a directory for everything they write. */
-final class Loopback {
+public final class Loopback {
     static final long CLUSTER = 0xBA15A;
 
     private Loopback() {
     }
 
     /** Node ids from 0, each at a port that was free a moment ago, as was the next. */
-    static Map<Integer, Endpoint> members(int count) {
+    public static Map<Integer, Endpoint> members(int count) {
         final int first = FreePorts.neighbours(2 * count);
         final Map<Integer, Endpoint> members = new TreeMap<>();
         for (int id = 0; id < count; id++) {
@@ -23,7 +23,7 @@ final class Loopback {
         return members;
     }
 
-    static AeronConfig config(int id, Map<Integer, Endpoint> members, Path directory) {
+    public static AeronConfig config(int id, Map<Integer, Endpoint> members, Path directory) {
         return AeronConfig.of(CLUSTER, id, members, directory.resolve("data" + id));
     }
 }

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.balsa.aeron.internal.address.AddressLookup;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Transport;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -16,6 +16,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.seal.Envelopes;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.aeron.internal.seal.PortName;

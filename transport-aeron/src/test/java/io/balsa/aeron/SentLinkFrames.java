@@ -3,22 +3,23 @@ package io.balsa.aeron;
 import java.util.HexFormat;
 import java.util.List;
 
+import io.balsa.aeron.internal.link.LinkFrame;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Frames of {@link RequestLink} as lines of text. {@code .ci/formats} compiles this class against an earlier version as
  * well, so it uses what both have.
  */
-final class SentLinkFrames {
-    static final byte[] MESSAGE = {1, 2, 3, 4, 5, 6, 7};
-    static final long ID = 0x0102_0304_0506_0708L;
-    static final int PORT = 40_123;
+public final class SentLinkFrames {
+    public static final byte[] MESSAGE = {1, 2, 3, 4, 5, 6, 7};
+    public static final long ID = 0x0102_0304_0506_0708L;
+    public static final int PORT = 40_123;
 
     private SentLinkFrames() {
     }
 
     /** A question in one frame, and an answer in three. */
-    static List<String> written() {
+    public static List<String> written() {
         return List.of(
             frame("question", 0, 0, 7),
             frame("answer-1", LinkFrame.ANSWER, 0, 3),

@@ -8,6 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 
+import io.balsa.aeron.internal.buffer.SocketBuffers;
+import io.balsa.aeron.internal.driver.DriverSockets;
+import io.balsa.aeron.internal.flow.Bottleneck;
 import io.balsa.aeron.internal.seal.Envelopes;
 
 /** Stands between one sender and one port on loopback, as a NAT on a {@link Bottleneck}. Turned by the test. */

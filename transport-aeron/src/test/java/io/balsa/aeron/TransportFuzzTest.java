@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.internal.Endpoints;
+import io.balsa.aeron.internal.link.LinkAssembly;
+import io.balsa.aeron.internal.link.LinkFrame;
 import io.balsa.raft.testkit.MemoryDir;
 import io.balsa.raft.testkit.fuzz.Allocation;
 import io.balsa.raft.testkit.fuzz.Fuzzer;

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import org.junit.jupiter.api.Test;
 
 /** A named transport says which member it belongs to. */

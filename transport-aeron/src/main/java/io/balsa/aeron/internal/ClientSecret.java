@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,35 +7,33 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HexFormat;
 
-import io.balsa.aeron.internal.Hmac;
-
 /** Holds the bytes of a client key, and derives from them what links and seals use. */
-final class ClientSecret {
+public final class ClientSecret {
     private static final int FINGERPRINT_BYTES = 4;
 
     private final byte[] bytes;
 
-    ClientSecret(byte[] bytes) {
+    public ClientSecret(byte[] bytes) {
         this.bytes = bytes;
     }
 
     /** Returns the bytes in Base64. */
-    String text() {
+    public String text() {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
     /** Returns a public name of this key, such as {@code 5f0c9a1e}. */
-    String fingerprint() {
+    public String fingerprint() {
         return HexFormat.of().formatHex(derive("balsa client fingerprint"), 0, FINGERPRINT_BYTES);
     }
 
     /** Returns the id of the only Aeron stream that holders of this key may use, in both directions. */
-    int stream() {
+    public int stream() {
         return Streams.FIRST_OF_KEYS | ByteBuffer.wrap(derive("balsa client stream 1")).getInt() >>> 2;
     }
 
     /** Returns the secret of the seal. Its label differs from all of a cluster key. */
-    byte[] sealSecret() {
+    public byte[] sealSecret() {
         return derive("balsa client seal 1");
     }
 

@@ -1,10 +1,12 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal;
 
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
+import io.balsa.aeron.Endpoint;
+
 /** Classifies addresses, and derives a member's second port and Aeron's channels from them. */
-final class Endpoints {
+public final class Endpoints {
     private static final String BYTE = "(25[0-5]|2[0-4]\\d|1\\d\\d|\\d?\\d)";
     /** What {@link java.net.InetAddress} asks no name server for. */
     private static final Pattern NUMERIC =
@@ -14,27 +16,27 @@ final class Endpoints {
     }
 
     /** Returns whether the host is an address, and so never leads to another one. */
-    static boolean isNumeric(Endpoint endpoint) {
+    public static boolean isNumeric(Endpoint endpoint) {
         return NUMERIC.matcher(endpoint.host()).matches();
     }
 
     /** Returns whether the endpoint stands for every address of a host, and so is the address of none. */
-    static boolean isWildcard(Endpoint endpoint) {
+    public static boolean isWildcard(Endpoint endpoint) {
         return endpoint.host().equals("0.0.0.0") || endpoint.host().equals("::");
     }
 
     /** Returns the next port, where snapshots are received. */
-    static Endpoint forSnapshots(Endpoint first) {
+    public static Endpoint forSnapshots(Endpoint first) {
         return new Endpoint(first.host(), first.port() + 1);
     }
 
     /** Returns the next port, where snapshots are received. */
-    static InetSocketAddress forSnapshots(InetSocketAddress first) {
+    public static InetSocketAddress forSnapshots(InetSocketAddress first) {
         return new InetSocketAddress(first.getAddress(), first.getPort() + 1);
     }
 
     /** Returns Aeron's URI of an address. */
-    static String channel(InetSocketAddress address) {
+    public static String channel(InetSocketAddress address) {
         return "aeron:udp?endpoint=" + new Endpoint(address.getAddress().getHostAddress(), address.getPort());
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -17,8 +17,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.regex.Pattern;
 
+import io.balsa.aeron.ClusterKey;
+
 /** Reads and writes files that only their owner may use. */
-enum KeyFile {
+public enum KeyFile {
     CLUSTER("cluster key", 4096, "that 'keygen' has made", "a file or into " + ClusterKey.VARIABLE),
     CLIENT("client key", 4096, "that holds one key", "a file"),
     CLIENTS("client keys", 64 << 10, "that lists the keys", "a file");
@@ -38,7 +40,7 @@ enum KeyFile {
         this.rightPlace = rightPlace;
     }
 
-    String read(Path file) {
+    public String read(Path file) {
         if (KEY_IN_PATH.matcher(file.toString()).find() && !Files.exists(file)) { // every other message would show it
             throw new IllegalArgumentException("a " + (this == CLUSTER ? "cluster" : "client")
                 + " key stands where the name of its file belongs; put the key into " + rightPlace);
@@ -59,7 +61,7 @@ enum KeyFile {
     }
 
     /** Sets the mode together with the creation, so that the text is private from its first byte. */
-    void create(Path file, String text) {
+    public void create(Path file, String text) {
         try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             final ByteBuffer bytes = UTF_8.encode(text);
@@ -72,12 +74,12 @@ enum KeyFile {
         }
     }
 
-    String name(Path file) {
+    public String name(Path file) {
         return content + " file " + file;
     }
 
     /** Root may share a file with a group for reading: that is how a secret is mounted for an unprivileged service. */
-    static boolean isPrivate(String mode, String owner) {
+    public static boolean isPrivate(String mode, String owner) {
         return mode.endsWith("------") || (mode.endsWith("r-----") && owner.equals("root"));
     }
 

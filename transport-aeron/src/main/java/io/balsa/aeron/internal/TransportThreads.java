@@ -1,18 +1,18 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal;
 
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Starts a transport's short-lived threads, and logs its warnings, under the name of its member. */
-record TransportThreads(String name) {
-    static final TransportThreads UNNAMED = new TransportThreads("balsa");
+public record TransportThreads(String name) {
+    public static final TransportThreads UNNAMED = new TransportThreads("balsa");
     /** Operators configure the logger of the published class. */
     private static final String LOGGER_NAME = "io.balsa.aeron.AeronTransport";
 
-    void start(String job, Runnable task) {
+    public void start(String job, Runnable task) {
         Thread.ofPlatform().daemon().name(name + "-" + job).start(task);
     }
 
-    void warn(String message) {
+    public void warn(String message) {
         GuardedLogger.of(LOGGER_NAME)
             .log(System.Logger.Level.WARNING, equals(UNNAMED) ? message : name + ": " + message);
     }

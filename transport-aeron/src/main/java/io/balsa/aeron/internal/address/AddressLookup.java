@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.address;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -7,13 +7,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.internal.Endpoints;
+
 /**
  * Finds the address of one endpoint given by name, and finds it again where the name leads to another one. A name
  * server may take seconds, so the loop only ever starts a look-up on a thread of its own and collects the answer later.
  * Look-ups that bring nothing new come less and less often, at last further apart than the 30 s for which a JVM keeps
  * an answer.
  */
-final class AddressLookup {
+public final class AddressLookup {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LONGEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -27,7 +30,7 @@ final class AddressLookup {
     private long nextAtNs;
 
     /** @param known the address, where somebody has asked for it just now */
-    AddressLookup(Endpoint endpoint, NameService names, Optional<InetSocketAddress> known, long nowNs) {
+    public AddressLookup(Endpoint endpoint, NameService names, Optional<InetSocketAddress> known, long nowNs) {
         this.endpoint = endpoint;
         this.names = names;
         this.known = known;
@@ -36,7 +39,7 @@ final class AddressLookup {
     }
 
     /** Asks at once and waits for the answer; never on the loop. */
-    static Optional<InetSocketAddress> ask(Endpoint endpoint, NameService names) {
+    public static Optional<InetSocketAddress> ask(Endpoint endpoint, NameService names) {
         try {
             return Optional.of(new InetSocketAddress(names.addressOf(endpoint.host()), endpoint.port()));
         } catch (UnknownHostException e) {
@@ -45,7 +48,7 @@ final class AddressLookup {
     }
 
     /** Looks the name up once more, when its turn comes: nothing is heard from the address that is known. */
-    void again(long nowNs) {
+    public void again(long nowNs) {
         if (!wanted && !Endpoints.isNumeric(endpoint)) {
             wanted = true;
             if (nowNs - nextAtNs >= LONGEST_PAUSE_NS) { // all was well for long
@@ -55,7 +58,7 @@ final class AddressLookup {
     }
 
     /** As {@link #again}, and soon: the address was good until now. */
-    void againSoon(long nowNs) {
+    public void againSoon(long nowNs) {
         again(nowNs);
         pauseNs = FIRST_PAUSE_NS;
         if (nextAtNs - nowNs > FIRST_PAUSE_NS) {
@@ -69,7 +72,7 @@ final class AddressLookup {
     }
 
     /** Returns the address once it is known, and each other one to which the name leads later. */
-    Optional<InetSocketAddress> poll(long nowNs) {
+    public Optional<InetSocketAddress> poll(long nowNs) {
         if (!wanted) {
             return Optional.empty();
         }
@@ -110,7 +113,7 @@ final class AddressLookup {
 
     /** Where names are looked up; numeric addresses are answered at once. */
     @FunctionalInterface
-    interface NameService {
+    public interface NameService {
         InetAddress addressOf(String host) throws UnknownHostException;
     }
 

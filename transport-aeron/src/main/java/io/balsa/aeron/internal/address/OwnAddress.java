@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.address;
 
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -9,11 +9,15 @@ import java.net.SocketException;
 import java.util.Collection;
 import java.util.Optional;
 
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.internal.Endpoints;
+
 /**
  * Finds out where peers reach a node, and whether they reach the address that it listens on. Debian and Ubuntu give a
  * machine's own name a loopback address in {@code /etc/hosts}, so that a node which binds its name hears nobody.
  */
-final class OwnAddress {
+public final class OwnAddress {
     private static final String LOOPBACK_6 = "0:0:0:0:0:0:0:1";
 
     private OwnAddress() {
@@ -26,7 +30,8 @@ final class OwnAddress {
      * @param bound the address that it found for that
      * @param peers where the other nodes are, as far as known
      */
-    static Optional<String> warning(Endpoint bind, InetSocketAddress bound, Collection<InetSocketAddress> peers) {
+    public static Optional<String> warning(Endpoint bind, InetSocketAddress bound,
+                                           Collection<InetSocketAddress> peers) {
         final InetAddress own = bound.getAddress();
         return peers.stream().filter(peer -> own.isLoopbackAddress() && !reaches(peer.getAddress(), own)).findFirst()
             .map(peer -> "listening for peers on " + text(bound)
@@ -41,7 +46,7 @@ final class OwnAddress {
      *
      * @param peers where the other nodes are, as far as known
      */
-    static String of(AeronConfig config, Collection<InetSocketAddress> peers) {
+    public static String of(AeronConfig config, Collection<InetSocketAddress> peers) {
         final Endpoint own = config.advertised().orElse(config.bind());
         return Endpoints.isWildcard(own)
             ? peers.stream().flatMap(peer -> towards(peer).stream()).findFirst()
@@ -54,7 +59,7 @@ final class OwnAddress {
      * this peer from another. Java cannot choose the source of a datagram. An address of another machine is a NAT's,
      * which translates the answers too.
      */
-    static Optional<String> secondAddress(InetSocketAddress advertised, InetSocketAddress peer) {
+    public static Optional<String> secondAddress(InetSocketAddress advertised, InetSocketAddress peer) {
         final InetAddress known = advertised.getAddress();
         return towards(peer).filter(source -> !source.equals(known) && source.getClass() == known.getClass())
             .filter(source -> known.isLoopbackAddress() ? source.isLoopbackAddress() : isLocal(known))
@@ -86,7 +91,7 @@ final class OwnAddress {
         return from.isLoopbackAddress() && from.getClass() == loopback.getClass();
     }
 
-    static String text(InetSocketAddress address) {
+    public static String text(InetSocketAddress address) {
         final String host = address.getAddress().getHostAddress();
         return new Endpoint(host.equals(LOOPBACK_6) ? "::1" : host, address.getPort()).toString();
     }

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.Profile;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.Trees;
@@ -19,7 +21,7 @@ import io.balsa.raft.spi.Trees;
  *
  * @param growthLimit see {@link BufferPlan#growthLimit}
  */
-record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String description) {
+public record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String description) {
     static final String DRIVER = "driver";
     /** Where Aeron puts what it sends, and what it receives. */
     static final List<String> LOG_FOLDERS = List.of("publications", "images");
@@ -30,7 +32,7 @@ record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String desc
      *
      * @throws TransportException when neither place has room
      */
-    static BufferDirectory choose(AeronConfig config, SocketBuffers sockets, boolean loopback) {
+    public static BufferDirectory choose(AeronConfig config, SocketBuffers sockets, boolean loopback) {
         return choose(config, sockets, loopback, BufferDirectory::freeBytes, MemoryLimit.besideHeap());
     }
 
@@ -68,12 +70,12 @@ record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String desc
     }
 
     /** Returns the folder that Aeron is given. */
-    Path ofDriver() {
+    public Path ofDriver() {
         return path.resolve(DRIVER);
     }
 
     /** Makes the private folder, which also keeps other users of this host from reading frames. */
-    void make() {
+    public void make() {
         try {
             OwnFolders.make(path);
         } catch (IOException e) {
@@ -84,7 +86,7 @@ record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String desc
         }
     }
 
-    void remove() {
+    public void remove() {
         OwnFolders.delete(path);
     }
 
@@ -94,7 +96,7 @@ record BufferDirectory(Path path, BufferPlan plan, long growthLimit, String desc
             + config.bind().port();
     }
 
-    static long freeBytes(Path directory) {
+    public static long freeBytes(Path directory) {
         try {
             Files.createDirectories(directory);
             return Files.getFileStore(directory).getUsableSpace();

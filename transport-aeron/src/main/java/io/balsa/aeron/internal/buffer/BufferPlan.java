@@ -1,7 +1,10 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.Profile;
 
 /**
  * The sizes of one node's buffers, worked out from what the machine grants. All in bytes.
@@ -26,20 +29,20 @@ import java.util.Optional;
  * @param total          all files of this node
  * @param grown          the same with {@link #NEWCOMERS} more
  */
-record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snapshotWindow, SocketBuffers sockets,
-                  int controlMtu, int appendMtu, int snapshotMtu, boolean loopback, long total, long grown) {
+public record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snapshotWindow, SocketBuffers sockets,
+                         int controlMtu, int appendMtu, int snapshotMtu, boolean loopback, long total, long grown) {
     /** As many peers may come while a node runs, and find the memory that was planned. */
     static final int NEWCOMERS = 2;
     /** The shortest that Aeron has: a control frame waits in a short queue or not at all. */
-    static final int CONTROL_TERM = 64 << 10;
+    public static final int CONTROL_TERM = 64 << 10;
     static final int CONTROL_WINDOW = CONTROL_TERM / 2;
-    static final int COUNTER_VALUES = 1 << 20;
+    public static final int COUNTER_VALUES = 1 << 20;
 
     /** Aeron's message limit is an eighth of a term, and its datagram limit must not exceed that. */
     static final int CONTROL_MTU_ON_LOOPBACK = CONTROL_TERM / 8;
-    static final int DATA_HEADER = 32;
+    public static final int DATA_HEADER = 32;
     /** One datagram on loopback; several elsewhere. */
-    static final int MAX_CONTROL_FRAME = CONTROL_MTU_ON_LOOPBACK - DATA_HEADER;
+    public static final int MAX_CONTROL_FRAME = CONTROL_MTU_ON_LOOPBACK - DATA_HEADER;
 
     /** The headers of IPv6 and UDP. */
     private static final int IP_AND_UDP = 48;
@@ -79,7 +82,7 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
         return Optional.of(of(Profile.SMALL, peers, sockets, loopback)).filter(plan -> plan.total <= free);
     }
 
-    static BufferPlan of(Profile profile, int peers, SocketBuffers granted, boolean loopback) {
+    public static BufferPlan of(Profile profile, int peers, SocketBuffers granted, boolean loopback) {
         final ProfileSizes sizes = ProfileSizes.of(profile);
         int term = sizes.maxAppendTerm();
         while (term > sizes.minAppendTerm() && total(sizes, peers + NEWCOMERS, term) > sizes.budget()) {
@@ -99,14 +102,14 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
     }
 
     /** Returns the same with datagrams that reach another host in IP packets of at most this length. */
-    BufferPlan offHost(int pathMtu) {
+    public BufferPlan offHost(int pathMtu) {
         final int mtu = datagramFor(pathMtu);
         return new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow, sockets, mtu, mtu, mtu, false, total,
             grown);
     }
 
     /** Shortens the datagrams that must fit a path by what is added to each; loopback has room to spare. */
-    BufferPlan leavingRoomFor(int overhead) {
+    public BufferPlan leavingRoomFor(int overhead) {
         final int mtu = controlMtu - overhead;
         return loopback || overhead == 0 ? this
             : new BufferPlan(profile, appendTerm, receiverWindow, snapshotWindow, sockets, mtu, mtu, mtu, false, total,
@@ -123,29 +126,29 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
      *
      * @param isAsked whether the profile was configured, and so its budget holds
      */
-    long growthLimit(boolean isAsked, long free, long memory) {
+    public long growthLimit(boolean isAsked, long free, long memory) {
         final long allowed = isAsked ? ProfileSizes.of(profile).budget() : memory / SHARE_ONCE_GROWN;
         return Math.min(allowed, free) - (grown - total);
     }
 
-    Channel controlChannel(InetSocketAddress to) {
+    public Channel controlChannel(InetSocketAddress to) {
         return new Channel(to, CONTROL_TERM, loopback ? CONTROL_WINDOW : UNSENT_OFF_HOST, controlMtu);
     }
 
-    Channel appendChannel(InetSocketAddress to) {
+    public Channel appendChannel(InetSocketAddress to) {
         return new Channel(to, appendTerm, loopback ? receiverWindow : UNSENT_OFF_HOST, appendMtu);
     }
 
-    Channel snapshotChannel(InetSocketAddress to) {
+    public Channel snapshotChannel(InetSocketAddress to) {
         return new Channel(to, snapshotTerm(), loopback ? snapshotWindow : UNSENT_OFF_HOST, snapshotMtu);
     }
 
-    int maxAppendFrame() {
+    public int maxAppendFrame() {
         return ProfileSizes.of(profile).maxAppendFrame();
     }
 
     /** As long as the term allows, and shorter than an append frame: control frames wait for one at most. */
-    int maxSnapshotFrame() {
+    public int maxSnapshotFrame() {
         return snapshotTerm() / 8 - DATA_HEADER;
     }
 
@@ -154,14 +157,14 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
     }
 
     /** One line for an operator, without the directory. */
-    String describe() {
+    public String describe() {
         return profile + " profile: " + mebibytes(total) + " of buffers, append terms " + (appendTerm >> 10)
             + " KiB, window " + (receiverWindow >> 10) + " KiB, snapshot terms " + (snapshotTerm() >> 10)
             + " KiB, window " + (snapshotWindow >> 10) + " KiB, SO_RCVBUF " + (sockets.receive() >> 10)
             + " KiB, datagrams up to " + appendMtu + " B" + (loopback ? " (loopback)" : "");
     }
 
-    static String mebibytes(long bytes) {
+    public static String mebibytes(long bytes) {
         final long tenths = Math.round(bytes * 10.0 / (1 << 20));
         return tenths / 10 + "." + tenths % 10 + " MiB";
     }
@@ -170,7 +173,7 @@ record BufferPlan(Profile profile, int appendTerm, int receiverWindow, int snaps
         return DRIVER_FILES + 2L * peers * (log(CONTROL_TERM) + log(appendTerm) + log(sizes.snapshotTerm()));
     }
 
-    static long log(int term) {
+    public static long log(int term) {
         return 3L * term + LOG_METADATA;
     }
 }

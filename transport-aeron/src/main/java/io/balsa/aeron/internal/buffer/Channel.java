@@ -1,22 +1,24 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.net.InetSocketAddress;
+
+import io.balsa.aeron.internal.Endpoints;
 
 /**
  * Describes the publications of one stream to one port.
  *
- * @param term   the length of their terms, unless a {@link TermChange} has lengthened them
+ * @param term   the length of their terms, unless a {@code TermChange} has lengthened them
  * @param unsent how many bytes may wait to be sent
  * @param mtu    the longest datagram
  */
-record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
+public record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
     /** Names a publication whose pages Aeron allocates. */
-    String uri() {
+    public String uri() {
         return uri(term) + "|sparse=false";
     }
 
     /** Names a publication whose pages a {@link LogAllocator} allocates. */
-    String sparseUri(int termLength) {
+    public String sparseUri(int termLength) {
         return uri(termLength) + "|sparse=true";
     }
 
@@ -25,7 +27,7 @@ record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
             + publicationWindow(termLength) + "|mtu=" + mtu;
     }
 
-    int publicationWindow(int termLength) {
+    public int publicationWindow(int termLength) {
         return Math.min(unsent, termLength / 2);
     }
 }

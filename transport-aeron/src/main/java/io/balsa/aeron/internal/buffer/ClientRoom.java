@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
@@ -12,20 +12,20 @@ import java.util.function.LongSupplier;
  * @param keptFree  bytes that clients leave free there
  * @param freeBytes looks at the file system
  */
-record ClientRoom(Path place, long mostBytes, long keptFree, LongSupplier freeBytes) {
+public record ClientRoom(Path place, long mostBytes, long keptFree, LongSupplier freeBytes) {
     /** Leaves half of what is free now, and at most what a member with the larger profile takes. */
-    static ClientRoom of(Path place, long mostBytes, LongSupplier freeBytes) {
+    public static ClientRoom of(Path place, long mostBytes, LongSupplier freeBytes) {
         final long free = freeBytes.getAsLong();
         return new ClientRoom(place, mostBytes, Math.min(free / 2, ProfileSizes.BULK.budget()), freeBytes);
     }
 
     /** Returns the bytes that are left within the bound, when the clients have taken so many. */
-    long leftInBound(long taken) {
+    public long leftInBound(long taken) {
         return mostBytes - taken;
     }
 
     /** Returns the bytes that clients may still take of the file system; it costs a system call. */
-    long leftInPlace() {
+    public long leftInPlace() {
         return freeBytes.getAsLong() - keptFree;
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,30 +15,30 @@ import io.aeron.logbuffer.LogBufferDescriptor;
  * Allocates the pages of a sparse log, a long one beside the loop. Aeron would touch them on the loop, which for the
  * longest log can outlast an election timeout. The terms are overwritten, so the log must stay unused meanwhile.
  */
-final class LogAllocator {
+public final class LogAllocator {
     /** No profile begins with longer terms. */
     private static final int LONGEST_ON_LOOP = ProfileSizes.BULK.maxAppendTerm();
 
     private final BufferDirectory directory;
     private final Executor offLoop;
 
-    LogAllocator(BufferDirectory directory, Executor offLoop) {
+    public LogAllocator(BufferDirectory directory, Executor offLoop) {
         this.directory = directory;
         this.offLoop = offLoop;
     }
 
     /** Returns whether images are made sparse, as they are wherever a sender may lengthen its terms. */
-    boolean hasSparseImages() {
+    public boolean hasSparseImages() {
         return !directory.plan().loopback();
     }
 
     /** Completes with whether the image has all its pages. */
-    CompletableFuture<Boolean> image(long registrationId, int term) {
+    public CompletableFuture<Boolean> image(long registrationId, int term) {
         return hasSparseImages() ? allocate("images", registrationId, term) : CompletableFuture.completedFuture(true);
     }
 
     /** Completes with whether the publication has all its pages. */
-    CompletableFuture<Boolean> publication(long registrationId, int term) {
+    public CompletableFuture<Boolean> publication(long registrationId, int term) {
         return allocate("publications", registrationId, term);
     }
 

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import java.util.List;
  * module {@code jdk.management}, gives the host's memory where there is no limit, and on JDK 21 misses the limits of
  * enclosing groups, such as a systemd slice.
  */
-final class MemoryLimit {
+public final class MemoryLimit {
     /** There is no limit, or none that can be read here. */
     static final long NONE = Long.MAX_VALUE;
 
@@ -19,7 +19,7 @@ final class MemoryLimit {
     }
 
     /** Returns the bytes that the limit leaves beside the heap for buffers and all else, or {@link #NONE}. */
-    static long besideHeap() {
+    public static long besideHeap() {
         final long limit = of(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup"));
         return limit == NONE ? NONE : Math.max(0, limit - Runtime.getRuntime().maxMemory());
     }

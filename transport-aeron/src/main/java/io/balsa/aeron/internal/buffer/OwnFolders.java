@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -14,7 +14,7 @@ import java.util.Set;
 import io.balsa.raft.spi.Trees;
 
 /** Makes and deletes this account's folders in a place where all accounts may write, such as {@code /dev/shm}. */
-final class OwnFolders {
+public final class OwnFolders {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private OwnFolders() {
@@ -42,7 +42,7 @@ final class OwnFolders {
     }
 
     /** Deletes what it can of a folder, file or link of this account, and leaves one of another account alone. */
-    static void delete(Path tree) {
+    public static void delete(Path tree) {
         if (Trees.isOwn(tree)) {
             Trees.deleteQuietly(tree);
         }

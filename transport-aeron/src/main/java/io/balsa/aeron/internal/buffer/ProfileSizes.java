@@ -1,4 +1,6 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
+
+import io.balsa.aeron.Profile;
 
 /**
  * Holds the sizes that a {@link Profile} stands for, in bytes.
@@ -10,12 +12,12 @@ package io.balsa.aeron;
  * @param snapshotTerm   short: all that is under way on this stream is handled between two frames of the others
  * @param socketBuffer   what to ask for as SO_RCVBUF and SO_SNDBUF when all members are on this host
  */
-record ProfileSizes(int budget, int minAppendTerm, int maxAppendTerm, int maxAppendFrame, int snapshotTerm,
-                    int socketBuffer) {
+public record ProfileSizes(int budget, int minAppendTerm, int maxAppendTerm, int maxAppendFrame, int snapshotTerm,
+                           int socketBuffer) {
     static final ProfileSizes SMALL = new ProfileSizes(28 << 20, 256 << 10, 512 << 10, 32 << 10, 64 << 10, 256 << 10);
     static final ProfileSizes BULK = new ProfileSizes(128 << 20, 2 << 20, 2 << 20, 60 << 10, 256 << 10, 2 << 20);
 
-    static ProfileSizes of(Profile profile) {
+    public static ProfileSizes of(Profile profile) {
         return switch (profile) {
             case SMALL -> SMALL;
             case BULK -> BULK;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,25 +12,25 @@ import io.balsa.raft.spi.Causes;
  * files do that, and so does systemd when the node's user logs out. Buffers in use outlive their names, but without the
  * folders no peer that comes, moves or restarts would get any. Loop thread only.
  */
-final class RemovedFolders {
+public final class RemovedFolders {
     private final BufferDirectory directory;
     private final Consumer<String> operator;
     private boolean suspected;
     private boolean toldOfFailure;
 
     /** Reports to {@code operator}, which must take a line without keeping the loop waiting. */
-    RemovedFolders(BufferDirectory directory, Consumer<String> operator) {
+    public RemovedFolders(BufferDirectory directory, Consumer<String> operator) {
         this.directory = directory;
         this.operator = operator;
     }
 
     /** Aeron has reported an error, which may come from this. */
-    void onError() {
+    public void onError() {
         suspected = true;
     }
 
     /** Called now and then. */
-    void look() {
+    public void look() {
         if (suspected) {
             suspected = false;
             final Path path = directory.ofDriver();

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.nio.file.Path;
 import java.util.SortedSet;
@@ -9,12 +9,13 @@ import java.util.function.Consumer;
 import io.aeron.ErrorCode;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.exceptions.StorageSpaceException;
+import io.balsa.aeron.internal.Timeouts;
 
 /**
  * Tells the operator when the file system of the buffers is full, so that a peer cannot be heard or spoken to, and when
  * there is room again: one line each, however often buffers are refused in between. Loop thread only.
  */
-final class Shortage {
+public final class Shortage {
     /** Peers try again every {@link Timeouts#UNANSWERED_NS}: after two attempts without a refusal it is over. */
     private static final long OVER_NS = 2 * Timeouts.UNANSWERED_NS + TimeUnit.SECONDS.toNanos(2);
     /** The driver reports what it refuses before its client says whose it was. */
@@ -32,13 +33,13 @@ final class Shortage {
     private long refusedNs;
 
     /** @param operator takes a line without keeping the loop waiting */
-    Shortage(Path directory, Consumer<String> operator) {
+    public Shortage(Path directory, Consumer<String> operator) {
         this.directory = directory;
         this.operator = operator;
     }
 
     /** Aeron has reported an error, which may be about memory. */
-    void onError(Throwable error) {
+    public void onError(Throwable error) {
         if (isOfMemory(error)) {
             refused = true;
             made = false;
@@ -46,7 +47,7 @@ final class Shortage {
     }
 
     /** That error came of buffers to send to this peer. */
-    void onErrorFor(String peer, Throwable error) {
+    public void onErrorFor(String peer, Throwable error) {
         onError(error);
         if (isOfMemory(error)) {
             peers.add(peer);
@@ -59,12 +60,12 @@ final class Shortage {
     }
 
     /** Buffers for a peer were made. */
-    void onMade() {
+    public void onMade() {
         made = true;
     }
 
     /** Called now and then. */
-    void look(long nowNs) {
+    public void look(long nowNs) {
         if (refused) {
             refused = false;
             refusedNs = nowNs;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -7,6 +7,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnresolvedAddressException;
 
+import io.balsa.aeron.Endpoint;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 
@@ -14,9 +15,9 @@ import io.balsa.raft.spi.TransportException;
  * What the operating system grants a UDP socket here, in bytes. A window larger than the socket's buffer would lose
  * datagrams silently under every burst, and asking for more than is allowed raises no error: so it is read back.
  */
-record SocketBuffers(int receive, int send) {
+public record SocketBuffers(int receive, int send) {
     /** What a socket asks for: about 15 ms of 1 Gbit/s. */
-    static final int WANTED = 2 << 20;
+    public static final int WANTED = 2 << 20;
 
     /**
      * Binds the node's own address for a moment. Done before anything else: a port in use must be found before the
@@ -24,7 +25,7 @@ record SocketBuffers(int receive, int send) {
      *
      * @throws TransportException when the address cannot be bound
      */
-    static SocketBuffers granted(Endpoint bind, InetSocketAddress address, int wanted) {
+    public static SocketBuffers granted(Endpoint bind, InetSocketAddress address, int wanted) {
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.bind(address);
             channel.setOption(StandardSocketOptions.SO_RCVBUF, wanted);
@@ -48,7 +49,7 @@ record SocketBuffers(int receive, int send) {
      *
      * @throws TransportException when the host is not of this machine
      */
-    static Endpoint freePort(String host) {
+    public static Endpoint freePort(String host) {
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.bind(new InetSocketAddress(host, 0));
             return new Endpoint(host, ((InetSocketAddress) channel.getLocalAddress()).getPort());
@@ -60,7 +61,7 @@ record SocketBuffers(int receive, int send) {
     }
 
     /** Aeron could not listen where {@link #granted} could a moment ago. */
-    static TransportException notBound(Endpoint bind, Exception cause) {
+    public static TransportException notBound(Endpoint bind, Exception cause) {
         final String reason = String.valueOf(cause.getMessage());
         return reason.contains("in use") ? portInUse(bind, cause)
             : new TransportException("cannot listen on UDP " + bind + ": " + reason.lines().findFirst().orElse("")

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
@@ -66,7 +66,7 @@ final class AeronDefaults {
             .receiverCycleThresholdNs(Configuration.RECEIVER_CYCLE_THRESHOLD_DEFAULT_NS);
     }
 
-    /** {@link BufferPlan} counts on these lengths. */
+    /** {@code BufferPlan} counts on these lengths. */
     private static void buffers(MediaDriver.Context driver) {
         driver.conductorBufferLength(Configuration.CONDUCTOR_BUFFER_LENGTH_DEFAULT)
             .toClientsBufferLength(Configuration.TO_CLIENTS_BUFFER_LENGTH_DEFAULT)

@@ -1,11 +1,15 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
+
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.ClientRoom;
+import io.balsa.aeron.internal.flow.Flows;
 
 /** Decides which senders of a client port get an image, and so memory. Driver's thread only. */
-final class ConnectionCap {
+public final class ConnectionCap {
     /** The sender chooses the length, and its image maps three terms. */
-    static final int LONGEST_TERM = 1 << 20;
+    public static final int LONGEST_TERM = 1 << 20;
     /** A new client takes two of these at the port: one for its questions, and one for the answers. */
-    static final long SHORTEST_LOG = BufferPlan.log(BufferPlan.CONTROL_TERM);
+    public static final long SHORTEST_LOG = BufferPlan.log(BufferPlan.CONTROL_TERM);
 
     private final Flows flows;
     private final int most;

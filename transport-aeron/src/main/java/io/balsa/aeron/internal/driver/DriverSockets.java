@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,26 +11,28 @@ import java.util.function.Predicate;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.protocol.SetupFlyweight;
+import io.balsa.aeron.internal.buffer.ClientRoom;
+import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.seal.Gates;
 
 /**
  * Gives a media driver {@link SendingSocket}s and {@link ListeningSocket}s, and holds what they share. The driver moves
  * one datagram a turn for each of them, so they tell when a batch of turns should go on.
  */
-final class DriverSockets {
+public final class DriverSockets {
     final SocketBell bell;
-    final Gates gates;
-    final Flows flows;
+    public final Gates gates;
+    public final Flows flows;
     private final Optional<Predicate<InetSocketAddress>> faults;
     /** One for each peer that does not answer; mostly none. */
-    final List<Watcher> watching = new ArrayList<>();
+    public final List<Watcher> watching = new ArrayList<>();
     private Optional<ConnectionCap> cap = Optional.empty();
     private long batch;
     private boolean trustsBell;
     private boolean hasMore;
 
     /** Learns of each datagram at a listening port, before its seal is checked. */
-    interface Watcher {
+    public interface Watcher {
         void onDatagram(InetSocketAddress source);
     }
 
@@ -57,7 +59,7 @@ final class DriverSockets {
     }
 
     /** Admits only so many senders from now on, and only while they have room. */
-    void capConnections(int most, ClientRoom room) {
+    public void capConnections(int most, ClientRoom room) {
         cap = Optional.of(new ConnectionCap(flows, most, room));
     }
 
@@ -106,7 +108,7 @@ final class DriverSockets {
     }
 
     /** Sends a datagram, or returns 0. Aeron's own send keeps an error record for each address that it fails on. */
-    static int sendQuietly(DatagramChannel socket, ByteBuffer datagram, InetSocketAddress to) {
+    public static int sendQuietly(DatagramChannel socket, ByteBuffer datagram, InetSocketAddress to) {
         try {
             return socket.send(datagram, to);
         } catch (IOException e) {

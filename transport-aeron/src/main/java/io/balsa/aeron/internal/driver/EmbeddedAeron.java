@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +16,14 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.balsa.aeron.internal.Timeouts;
+import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.internal.buffer.BufferDirectory;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.LogAllocator;
+import io.balsa.aeron.internal.buffer.RemovedFolders;
+import io.balsa.aeron.internal.buffer.Shortage;
+import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
@@ -30,7 +38,7 @@ import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** One media driver and one client of it, both run by whoever calls {@link #invoke}. */
-final class EmbeddedAeron implements AutoCloseable {
+public final class EmbeddedAeron implements AutoCloseable {
     /**
      * Longer than any pause of a loop that should survive it: a garbage collection, a stopped process, a suspended
      * machine. The client and the driver live and die together, so neither needs to notice the other's death.
@@ -65,15 +73,17 @@ final class EmbeddedAeron implements AutoCloseable {
         clientInvoker = client.conductorAgentInvoker();
     }
 
-    static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates, BufferDirectory directory,
-                                Tuning tuning) {
+    public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
+                                       BufferDirectory directory,
+                                       Tuning tuning) {
         return launch(faults, gates, directory, tuning, false);
     }
 
     /** Starts a driver, which is a {@link SparseDriver} if it has few connections. */
-    static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates, BufferDirectory directory,
-                                Tuning tuning,
-                                boolean isSparse) {
+    public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
+                                       BufferDirectory directory,
+                                       Tuning tuning,
+                                       boolean isSparse) {
         final TransportThreads threads = tuning.threads();
         final Errors errors = new Errors(new Shortage(directory.path(), threads::warn),
             new SendTrouble(threads::warn), new RemovedFolders(directory, threads::warn));
@@ -106,7 +116,7 @@ final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    Aeron client() {
+    public Aeron client() {
         return client;
     }
 
@@ -118,7 +128,7 @@ final class EmbeddedAeron implements AutoCloseable {
      * @return how much was done
      * @throws TransportException when either has died
      */
-    int invoke(boolean burst) {
+    public int invoke(boolean burst) {
         try {
             sockets.beginBatch();
             int done = driverInvoker.invoke();
@@ -143,40 +153,40 @@ final class EmbeddedAeron implements AutoCloseable {
     }
 
     /** Sleeps until a datagram comes, a flow's timer is due, {@link #wake} is called, or the time runs out. */
-    void await(long timeoutNs) {
+    public void await(long timeoutNs) {
         sockets.bell.await(Math.min(timeoutNs, sockets.flows.restNs(clock.nanoTime())));
     }
 
     /** Ends the sleep, or the next one. Any thread. */
-    void wake() {
+    public void wake() {
         sockets.bell.ring();
     }
 
-    DriverSockets sockets() {
+    public DriverSockets sockets() {
         return sockets;
     }
 
-    Errors errors() {
+    public Errors errors() {
         return errors;
     }
 
     /** The time of the driver's last turn, which costs nothing. */
-    long nowNs() {
+    public long nowNs() {
         return clock.nanoTime();
     }
 
     /** A peer has connected; for each subscription to call. */
-    void onImage(Image image) {
+    public void onImage(Image image) {
         onMade();
     }
 
     /** Buffers for a peer were made. */
-    void onMade() {
+    public void onMade() {
         errors.shortage.onMade();
     }
 
     /** Tells the operator what has come up, or is over; called now and then. */
-    void tellNews(long nowNs) {
+    public void tellNews(long nowNs) {
         errors.shortage.look(nowNs);
         errors.sendTrouble.look(nowNs);
         errors.removedFolders.look();
@@ -264,7 +274,7 @@ final class EmbeddedAeron implements AutoCloseable {
 
     /** Names the threads and, for tests, changes the contexts before they are used. */
     @FunctionalInterface
-    interface Tuning {
+    public interface Tuning {
         Tuning NONE = (driver, client) -> {};
 
         static Tuning named(String name) {
@@ -304,7 +314,7 @@ final class EmbeddedAeron implements AutoCloseable {
     }
 
     /** Counts what Aeron reports and keeps the last of it; a network that misbehaves must not flood a console. */
-    static final class Errors implements ErrorHandler {
+    public static final class Errors implements ErrorHandler {
         private final Shortage shortage;
         private final SendTrouble sendTrouble;
         private final RemovedFolders removedFolders;
@@ -318,7 +328,7 @@ final class EmbeddedAeron implements AutoCloseable {
         }
 
         /** The client reports why buffers to send to this peer could not be made. */
-        void onRefused(String peer, Throwable error) {
+        public void onRefused(String peer, Throwable error) {
             shortage.onErrorFor(peer, error);
             onError(error);
         }
@@ -335,12 +345,12 @@ final class EmbeddedAeron implements AutoCloseable {
             }
         }
 
-        long count() {
+        public long count() {
             return count;
         }
 
         /** The last error, or the one that was the end; null when there was none. */
-        Throwable last() {
+        public Throwable last() {
             return last;
         }
 

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -17,6 +17,8 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.balsa.aeron.internal.flow.ReceiveFlow;
+import io.balsa.aeron.internal.flow.Report;
 import io.balsa.aeron.internal.seal.Gate;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.NanoClock;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -10,6 +10,8 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.balsa.aeron.internal.flow.NetworkPath;
+import io.balsa.aeron.internal.flow.SendFlow;
 import io.balsa.aeron.internal.seal.Gate;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;

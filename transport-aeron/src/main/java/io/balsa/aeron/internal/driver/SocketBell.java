@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

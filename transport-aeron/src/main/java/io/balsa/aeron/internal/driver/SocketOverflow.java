@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+
+import io.balsa.aeron.internal.buffer.SocketBuffers;
 
 /** Logs once that Linux drops datagrams because it grants a socket less buffer than was asked for. */
 final class SocketOverflow {

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import java.net.InetAddress;
 import java.util.function.Predicate;
@@ -8,15 +8,17 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.UnicastFlowControl;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.internal.buffer.LogAllocator;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /** Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. */
-final class Flows {
-    final LogAllocator allocator;
-    final TransportThreads threads;
+public final class Flows {
+    public final LogAllocator allocator;
+    public final TransportThreads threads;
     private final Predicate<InetAddress> isOnThisHost;
     private long growthLimit;
     private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
@@ -27,14 +29,15 @@ final class Flows {
     private AtomicCounter mappedBytes;
     private volatile int longestWanted = TermLengths.LONGEST;
 
-    Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator, TransportThreads threads) {
+    public Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator,
+                 TransportThreads threads) {
         this.threads = threads;
         this.allocator = allocator;
         this.isOnThisHost = isOnThisHost;
         this.growthLimit = growthLimit;
     }
 
-    void installIn(MediaDriver.Context driver) {
+    public void installIn(MediaDriver.Context driver) {
         driver.termBufferSparseFile(allocator.hasSparseImages());
         driver.unicastFlowControlSupplier(
             (channel, streamId, registrationId) -> isOnThisHost.test(channel.remoteData().getAddress())
@@ -51,53 +54,53 @@ final class Flows {
             });
     }
 
-    void onLaunched(MediaDriver.Context driver) {
+    public void onLaunched(MediaDriver.Context driver) {
         mappedBytes = driver.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
     }
 
     /** Returns the longest term for which this driver has memory now. */
-    int longestTerm() {
+    public int longestTerm() {
         return TermLengths.fitting(growthLimit - mappedBytes.get());
     }
 
-    long mappedBytes() {
+    public long mappedBytes() {
         return mappedBytes.get();
     }
 
     /** Lets terms grow only within so many bytes beyond those that are mapped now. */
-    void growAtMostBy(long bytes) {
+    public void growAtMostBy(long bytes) {
         growthLimit = mappedBytes.get() + Math.min(growthLimit - mappedBytes.get(), bytes);
     }
 
     /** Keeps publications to a term beyond which no receiver goes, however much memory it has. Any thread. */
-    void wantAtMost(int term) {
+    public void wantAtMost(int term) {
         longestWanted = term;
     }
 
-    int longestWanted() {
+    public int longestWanted() {
         return longestWanted;
     }
 
     /** Returns whether some publication goes to another host. */
-    boolean leaveHost() {
+    public boolean leaveHost() {
         return !sending.isEmpty();
     }
 
     /** Returns the flow of a publication, or null if that stays on this host. */
-    SendFlow sending(int sessionId) {
+    public SendFlow sending(int sessionId) {
         return sending.get(sessionId);
     }
 
     /** Returns the flow of an image, or null if there is no such image. */
-    ReceiveFlow receiving(int sessionId, int streamId) {
+    public ReceiveFlow receiving(int sessionId, int streamId) {
         return receiving.get(Hashing.compoundKey(sessionId, streamId));
     }
 
-    int images() {
+    public int images() {
         return receiving.size();
     }
 
-    int publications() {
+    public int publications() {
         return publications;
     }
 
@@ -105,7 +108,7 @@ final class Flows {
         initialized = flow;
     }
 
-    void add(NetworkPublication publication, NetworkPath path) {
+    public void add(NetworkPublication publication, NetworkPath path) {
         publications++;
         if (initialized != null && initialized.sessionId() == publication.sessionId()) {
             initialized.attach(publication, path);
@@ -114,7 +117,7 @@ final class Flows {
         initialized = null;
     }
 
-    void remove(NetworkPublication publication) {
+    public void remove(NetworkPublication publication) {
         publications--;
         final SendFlow flow = sending.remove(publication.sessionId());
         if (flow != null) {
@@ -128,7 +131,7 @@ final class Flows {
     }
 
     /** Sends again what is lost, and returns how much was done. */
-    int repair(long nowNs) {
+    public int repair(long nowNs) {
         int work = 0;
         if (leaveHost()) {
             for (final SendFlow flow : sending.values()) {
@@ -139,7 +142,7 @@ final class Flows {
     }
 
     /** Returns the time until a flow has something to do although no datagram comes. */
-    long restNs(long nowNs) {
+    public long restNs(long nowNs) {
         long restNs = Long.MAX_VALUE;
         for (final SendFlow flow : sending.values()) {
             restNs = Math.min(restNs, flow.restNs(nowNs));

@@ -1,7 +1,8 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.aeron.internal.Timeouts;
 import org.agrona.collections.LongArrayQueue;
 
 /**

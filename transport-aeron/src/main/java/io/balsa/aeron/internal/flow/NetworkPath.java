@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 /**
  * Holds what one socket has learnt of the way to another host. It outlives the publications that use it.
@@ -6,8 +6,8 @@ package io.balsa.aeron;
  * @param control the window of the control stream, which so never waits for bulk
  * @param bulk    the window of the socket's other stream
  */
-record NetworkPath(RoundTrip roundTrip, CongestionWindow control, CongestionWindow bulk) {
-    static NetworkPath unmeasured(long nowNs) {
+public record NetworkPath(RoundTrip roundTrip, CongestionWindow control, CongestionWindow bulk) {
+    public static NetworkPath unmeasured(long nowNs) {
         final RoundTrip roundTrip = new RoundTrip(nowNs);
         return new NetworkPath(roundTrip, new CongestionWindow(roundTrip, CongestionWindow.CONTROL_FLOOR, nowNs),
             new CongestionWindow(roundTrip, CongestionWindow.BULK_FLOOR, nowNs));

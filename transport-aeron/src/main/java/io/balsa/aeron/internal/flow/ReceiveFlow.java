@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,7 @@ import org.agrona.MutableDirectBuffer;
  * Keeps the {@link Report} of one image, and makes Aeron send a status message when the report has news. A sender that
  * does not number its datagrams gets Aeron's static window and NAKs, between hosts at a {@link NakPace}.
  */
-final class ReceiveFlow implements CongestionControl {
+public final class ReceiveFlow implements CongestionControl {
     /** Reports repair loss. NAKs remain as a second line, and to show the sender a gap that never closes. */
     static final long NAK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -45,7 +45,7 @@ final class ReceiveFlow implements CongestionControl {
     }
 
     /** Notes a numbered datagram that the image took, and returns whether it shows that others are missing. */
-    boolean onDatagram(long number, long nowNs) {
+    public boolean onDatagram(long number, long nowNs) {
         final boolean skips = report.newest > 0 && number - report.newest > 1;
         if (number > report.newest) {
             newestNs = nowNs;
@@ -57,16 +57,16 @@ final class ReceiveFlow implements CongestionControl {
     }
 
     /** Returns whether the image has its pages. Until then it takes no datagram and sends no reply. */
-    boolean isReady() {
+    public boolean isReady() {
         return allocated.getNow(false);
     }
 
     /** Directs replies to the source of a datagram. Aeron would keep the first one, which a NAT may have dropped. */
-    void follow(InetSocketAddress source) {
+    public void follow(InetSocketAddress source) {
         sender = source;
     }
 
-    InetSocketAddress sender() {
+    public InetSocketAddress sender() {
         return sender;
     }
 
@@ -86,7 +86,7 @@ final class ReceiveFlow implements CongestionControl {
         return hasNews ? reportedNs + Report.INTERVAL_NS - nowNs : Long.MAX_VALUE;
     }
 
-    void writeReport(MutableDirectBuffer buffer, int offset, int longestTerm, long nowNs) {
+    public void writeReport(MutableDirectBuffer buffer, int offset, int longestTerm, long nowNs) {
         report.longestTerm = longestTerm;
         report.heldNs = nowNs - newestNs;
         report.write(buffer, offset);
@@ -96,7 +96,7 @@ final class ReceiveFlow implements CongestionControl {
     }
 
     /** Returns whether the NAK that Aeron wants to send shall leave. */
-    boolean admitsNak(int length, long nowNs) {
+    public boolean admitsNak(int length, long nowNs) {
         if (report.newest == 0) {
             return isOnThisHost || nakPace.admits(length, nowNs);
         }

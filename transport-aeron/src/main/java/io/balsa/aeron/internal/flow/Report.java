@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -17,7 +17,7 @@ import org.agrona.MutableDirectBuffer;
  *  | newest | held ns | rebuilt | longest term | a bit for each of the last 256 numbers, at n mod 256 |  little-endian
  * </pre>
  */
-final class Report {
+public final class Report {
     static final int SPAN = 256;
     /** A receiver with news reports this often, and after every {@link #DATAGRAMS} datagrams. */
     static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -26,20 +26,20 @@ final class Report {
     private static final int REBUILT = 16;
     private static final int LONGEST_TERM = 24;
     private static final int BITS = 28;
-    static final int LENGTH = BITS + SPAN / Byte.SIZE;
+    public static final int LENGTH = BITS + SPAN / Byte.SIZE;
 
     /** The highest number that has arrived, or 0. */
-    long newest;
+    public long newest;
     /** The time from its arrival to this report. */
-    long heldNs;
+    public long heldNs;
     /** The position in the stream before which the receiver needs nothing. */
-    long rebuilt;
+    public long rebuilt;
     /** The longest term for which the receiver has memory. */
-    int longestTerm;
+    public int longestTerm;
     private final long[] bits = new long[SPAN / Long.SIZE];
 
     /** Notes the arrival of a datagram with a positive number. */
-    void add(long number) {
+    public void add(long number) {
         for (long skipped = number - 1; skipped > newest && number - skipped < SPAN; skipped--) {
             bits[word(skipped)] &= ~(1L << skipped);
         }
@@ -49,11 +49,11 @@ final class Report {
         }
     }
 
-    boolean has(long number) {
+    public boolean has(long number) {
         return number <= newest && newest - number < SPAN && (bits[word(number)] & (1L << number)) != 0;
     }
 
-    void write(MutableDirectBuffer buffer, int offset) {
+    public void write(MutableDirectBuffer buffer, int offset) {
         buffer.putLong(offset, newest, LITTLE_ENDIAN);
         buffer.putLong(offset + HELD, heldNs, LITTLE_ENDIAN);
         buffer.putLong(offset + REBUILT, rebuilt, LITTLE_ENDIAN);
@@ -63,7 +63,7 @@ final class Report {
         }
     }
 
-    void read(DirectBuffer buffer, int offset) {
+    public void read(DirectBuffer buffer, int offset) {
         newest = buffer.getLong(offset, LITTLE_ENDIAN);
         heldNs = buffer.getLong(offset + HELD, LITTLE_ENDIAN);
         rebuilt = buffer.getLong(offset + REBUILT, LITTLE_ENDIAN);

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import java.util.concurrent.TimeUnit;
 
@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The base is the round trip without a queue of this sender's making. Any sample may lower it. It rises only after a
  * period in which the sender had next to nothing in flight: then the route has changed, or others fill the queue.
  */
-final class RoundTrip {
+public final class RoundTrip {
     /** The queue that bulk may build, and so the delay that it adds to a heartbeat. */
     static final long QUEUE_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long QUIET_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -68,11 +68,11 @@ final class RoundTrip {
     }
 
     /** Returns 0 before the first sample, as {@link #baseNs} does. */
-    long smoothedNs() {
+    public long smoothedNs() {
         return smoothedNs;
     }
 
-    long baseNs() {
+    public long baseNs() {
         return baseNs;
     }
 

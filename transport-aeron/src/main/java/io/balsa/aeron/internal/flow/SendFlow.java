@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import java.net.InetSocketAddress;
 
@@ -9,6 +9,8 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.balsa.aeron.internal.Streams;
+import io.balsa.aeron.internal.Timeouts;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.CountersManager;
 
@@ -16,7 +18,7 @@ import org.agrona.concurrent.status.CountersManager;
  * Connects one publication to another host with its {@link LossRepair}. Towards a receiver of an older version, which
  * sends no {@link Report}s, it leaves window and repair to Aeron, at a {@link NakPace}.
  */
-final class SendFlow extends UnicastFlowControl {
+public final class SendFlow extends UnicastFlowControl {
     private final Flows flows;
     private final Report report = new Report();
     private NanoClock clock;
@@ -69,7 +71,7 @@ final class SendFlow extends UnicastFlowControl {
         repair.abandon();
     }
 
-    int streamId() {
+    public int streamId() {
         return streamId;
     }
 
@@ -78,7 +80,7 @@ final class SendFlow extends UnicastFlowControl {
     }
 
     /** Returns whether a datagram may leave now, and numbers it if so. */
-    boolean admits(DataHeaderFlyweight datagram, long nowNs) {
+    public boolean admits(DataHeaderFlyweight datagram, long nowNs) {
         if (isHeld || (isReported && !repair.admits(nowNs))) {
             return false;
         }
@@ -86,7 +88,7 @@ final class SendFlow extends UnicastFlowControl {
         return true;
     }
 
-    void onSent(DataHeaderFlyweight datagram, int length, long nowNs) {
+    public void onSent(DataHeaderFlyweight datagram, int length, long nowNs) {
         final long position = position(datagram.termId(), datagram.termOffset());
         sentPosition = Math.max(sentPosition, position + length);
         stuckGap.onSent(position, length);
@@ -124,7 +126,7 @@ final class SendFlow extends UnicastFlowControl {
     }
 
     /** Returns whether Aeron shall answer a NAK: beside reports, only for a gap that they do not explain. */
-    boolean onNak(int termId, int termOffset, int length, long nowNs) {
+    public boolean onNak(int termId, int termOffset, int length, long nowNs) {
         stuckGap.onNak(position(termId, termOffset), nowNs);
         return isReported ? repair.isSettled() : nakPace.admits(length, nowNs);
     }
@@ -138,35 +140,35 @@ final class SendFlow extends UnicastFlowControl {
     }
 
     /** Stops or resumes the sending of data. */
-    void hold(boolean held) {
+    public void hold(boolean held) {
         isHeld = held;
     }
 
-    RoundTrip roundTrip() {
+    public RoundTrip roundTrip() {
         return roundTrip;
     }
 
     /** Returns the position up to which frames have arrived; without reports, up to which they have left. */
-    long deliveredPosition() {
+    public long deliveredPosition() {
         return isReported ? repair.rebuilt() : sentPosition;
     }
 
     /** Returns the position up to which the receiver has read its frames; without reports, as above. */
-    long consumedPosition() {
+    public long consumedPosition() {
         return isReported ? consumedPosition : sentPosition;
     }
 
     /** Returns the longest term that the receiver takes, or 0 if it does not say. */
-    int longestTerm() {
+    public int longestTerm() {
         return isReported ? report.longestTerm : 0;
     }
 
     /** Returns the most of the log that was under way while the receiver kept pace, since {@link #resetPeakSpan}. */
-    long peakSpan() {
+    public long peakSpan() {
         return peakSpan;
     }
 
-    void resetPeakSpan() {
+    public void resetPeakSpan() {
         peakSpan = 0;
     }
 

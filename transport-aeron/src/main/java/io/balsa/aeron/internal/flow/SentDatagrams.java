@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 /** Remembers the datagrams of one publication by their numbers, in a ring that grows with what is in flight. */
 final class SentDatagrams {

@@ -1,8 +1,11 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+
+import io.balsa.aeron.internal.Timeouts;
+import io.balsa.aeron.internal.address.OwnAddress;
 
 /**
  * Logs once that a path drops long datagrams. The sign is a receiver that asks for the same long datagram for longer

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,8 +7,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.internal.ClientSecret;
+import io.balsa.aeron.internal.TransportThreads;
+
 /** Rereads the file of a port's client keys, on a thread of its own: the link must not wait for a disk. */
-final class KeyWatch {
+public final class KeyWatch {
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
     private final Optional<Path> file;
@@ -28,8 +32,8 @@ final class KeyWatch {
     }
 
     /** Begins with {@code grants}. The reader refuses a wrong file with an {@link IllegalArgumentException}. */
-    KeyWatch(Map<ClientSecret, ClientGrant> grants, Optional<Path> file,
-             Function<Path, Map<ClientSecret, ClientGrant>> reader, Consumer<String> operator) {
+    public KeyWatch(Map<ClientSecret, ClientGrant> grants, Optional<Path> file,
+                    Function<Path, Map<ClientSecret, ClientGrant>> reader, Consumer<String> operator) {
         this.file = file;
         this.reader = reader;
         this.operator = operator;
@@ -39,18 +43,18 @@ final class KeyWatch {
     }
 
     /** Returns the keys in force; the same object until they change. Any thread. */
-    Map<ClientSecret, ClientGrant> current() {
+    public Map<ClientSecret, ClientGrant> current() {
         return current;
     }
 
-    void start(TransportThreads threads) {
+    public void start(TransportThreads threads) {
         if (file.isPresent()) {
             threads.start("client-keys", this::run);
         }
     }
 
     /** Lets the thread end, without waiting for it. */
-    void stop() {
+    public void stop() {
         isStopped = true;
     }
 
@@ -67,7 +71,7 @@ final class KeyWatch {
     }
 
     /** Acts on what two readings in a row have found, since a single one may meet a half-written file. */
-    void reread() {
+    public void reread() {
         final Reading reading = read();
         if (reading.equals(last) && !reading.equals(handled)) {
             handled = reading;

@@ -1,12 +1,13 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import java.util.Optional;
 
+import io.balsa.aeron.Endpoint;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Puts the parts of messages of one sender together again. */
-final class LinkAssembly {
+public final class LinkAssembly {
     /** A longer buffer is given up after its message. */
     private static final int KEPT_BYTES = 16 << 10;
 
@@ -15,7 +16,7 @@ final class LinkAssembly {
     private int length;
     private boolean begun;
 
-    LinkAssembly(Endpoint sender) {
+    public LinkAssembly(Endpoint sender) {
         this.sender = sender;
     }
 
@@ -39,7 +40,7 @@ final class LinkAssembly {
     }
 
     /** Takes the next part; returns the message when this was its last one. */
-    Optional<byte[]> onPart(int flags, DirectBuffer buffer, int offset, int partLength) {
+    public Optional<byte[]> onPart(int flags, DirectBuffer buffer, int offset, int partLength) {
         if ((flags & LinkFrame.BEGIN) != 0) {
             begun = true;
             length = 0;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,6 +16,12 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.balsa.aeron.internal.buffer.BufferDirectory;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.ClientRoom;
+import io.balsa.aeron.internal.buffer.MemoryLimit;
+import io.balsa.aeron.internal.buffer.OwnFolders;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.Trees;
@@ -29,7 +35,7 @@ import org.agrona.CloseHelper;
  * else does: a stopped process gives no sign of life, one in another container has no process id here, and of one that
  * was killed while it started the driver's own files tell nothing, however long one waits for them.
  */
-final class LinkDirectory implements AutoCloseable {
+public final class LinkDirectory implements AutoCloseable {
     private static final String PREFIX = "balsa-link-";
     private static final String LOCK = ".lock";
     private static final Pattern NAME = Pattern.compile("(" + PREFIX + "\\d{1,18}-[0-9a-f]+)(" + LOCK + ")?");
@@ -48,7 +54,7 @@ final class LinkDirectory implements AutoCloseable {
      *
      * @throws TransportException when {@code base} cannot be written to
      */
-    static LinkDirectory claim(Path base) {
+    public static LinkDirectory claim(Path base) {
         try {
             Files.createDirectories(base);
             removeLeftovers(base);
@@ -69,7 +75,7 @@ final class LinkDirectory implements AutoCloseable {
     }
 
     /** Starts a driver in the folder. */
-    EmbeddedAeron launch(BufferPlan plan, LinkRole role, EmbeddedAeron.Tuning tuning) {
+    public EmbeddedAeron launch(BufferPlan plan, LinkRole role, EmbeddedAeron.Tuning tuning) {
         final long growthLimit =
             plan.growthLimit(false, BufferDirectory.freeBytes(folder.getParent()), MemoryLimit.besideHeap());
         return EmbeddedAeron.launch(Optional.empty(), role.gates(),
@@ -77,7 +83,7 @@ final class LinkDirectory implements AutoCloseable {
     }
 
     /** Returns the room that a port's clients have here. */
-    ClientRoom room(long mostBytes) {
+    public ClientRoom room(long mostBytes) {
         return ClientRoom.of(folder.getParent(), mostBytes, folder.getParent().toFile()::getUsableSpace);
     }
 

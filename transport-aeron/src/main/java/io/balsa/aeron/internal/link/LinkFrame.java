@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -6,19 +6,19 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What stands before each part of a message of {@link RequestLink}.
+ * What stands before each part of a message of {@code RequestLink}.
  * <pre>  0              8       12             16
  *        | request id   | flags | port, reply  | part ...        little-endian </pre>
  * The id is the asker's, and comes back with the answer. The port is where the sender receives; its host is the one
  * that its datagrams come from. Parts of one message follow each other within one session of Aeron, which keeps their
  * order, so the first and the last need a mark and the others nothing.
  */
-final class LinkFrame {
-    static final int HEADER = 16;
+public final class LinkFrame {
+    public static final int HEADER = 16;
     static final int BEGIN = 1;
     static final int END = 2;
     /** Set: an answer. Clear: a question. */
-    static final int ANSWER = 4;
+    public static final int ANSWER = 4;
     private static final int FLAGS = 8;
     private static final int PORT = 12;
 
@@ -26,7 +26,7 @@ final class LinkFrame {
     }
 
     /** One part of {@code message}, as a frame of its own. */
-    static UnsafeBuffer part(long id, int kind, int port, byte[] message, int from, int length) {
+    public static UnsafeBuffer part(long id, int kind, int port, byte[] message, int from, int length) {
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[HEADER + length]);
         final int begin = from == 0 ? BEGIN : 0;
         final int end = from + length == message.length ? END : 0;
@@ -38,7 +38,7 @@ final class LinkFrame {
     }
 
     /** Returns whether a frame has a whole header, with a port that an answer can go to. */
-    static boolean isWellFormed(DirectBuffer buffer, int offset, int length) {
+    public static boolean isWellFormed(DirectBuffer buffer, int offset, int length) {
         return length >= HEADER && port(buffer, offset) >= 1 && port(buffer, offset) <= 0xFFFF;
     }
 
@@ -46,7 +46,7 @@ final class LinkFrame {
         return buffer.getLong(offset, LITTLE_ENDIAN);
     }
 
-    static int flags(DirectBuffer buffer, int offset) {
+    public static int flags(DirectBuffer buffer, int offset) {
         return buffer.getInt(offset + FLAGS, LITTLE_ENDIAN);
     }
 
@@ -54,7 +54,7 @@ final class LinkFrame {
         return (flags(frame, 0) & BEGIN) != 0;
     }
 
-    static int port(DirectBuffer buffer, int offset) {
+    public static int port(DirectBuffer buffer, int offset) {
         return buffer.getInt(offset + PORT, LITTLE_ENDIAN);
     }
 }

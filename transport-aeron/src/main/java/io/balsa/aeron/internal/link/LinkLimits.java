@@ -1,6 +1,8 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import java.util.function.LongSupplier;
+
+import io.balsa.aeron.internal.driver.ConnectionCap;
 
 /**
  * Bounds what the senders of a link can make it hold. The bytes hold for waiting answers, and again for incomplete
@@ -12,18 +14,19 @@ import java.util.function.LongSupplier;
  * @param bytesOfAll   what all may take before each is held to the assured bytes
  * @param bufferBytes  what the files of all connections may take
  */
-record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll, long bufferBytes) {
-    static final int MAX_MESSAGE = 4 << 20;
-    static final long DEFAULT_BUFFER_BYTES = 256 << 20;
+public record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll, long bufferBytes) {
+    public static final int MAX_MESSAGE = 4 << 20;
+    public static final long DEFAULT_BUFFER_BYTES = 256 << 20;
     /** For the processes of one cluster, which trust each other. */
-    static final LinkLimits NONE = new LinkLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-    static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * MAX_MESSAGE, 64 << 20);
+    public static final LinkLimits NONE =
+        new LinkLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+    public static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * MAX_MESSAGE, 64 << 20);
 
-    LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
+    public LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
         this(connections, assuredBytes, bytesOfOne, bytesOfAll, DEFAULT_BUFFER_BYTES);
     }
 
-    LinkLimits withBufferBytes(long bytes) {
+    public LinkLimits withBufferBytes(long bytes) {
         final long least = 2 * ConnectionCap.SHORTEST_LOG;
         if (bytes < least) {
             throw new IllegalArgumentException("maxBufferBytes: at least " + least + " for one client, not " + bytes);
@@ -32,7 +35,7 @@ record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long byte
     }
 
     /** Returns whether one sender, which holds so many bytes, may take more. */
-    boolean allows(long held, long more, LongSupplier heldByAll) {
+    public boolean allows(long held, long more, LongSupplier heldByAll) {
         return held + more <= assuredBytes || (held + more <= bytesOfOne && heldByAll.getAsLong() + more <= bytesOfAll);
     }
 }

@@ -1,12 +1,15 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import java.util.ArrayDeque;
 
+import io.balsa.aeron.internal.address.AddressLookup;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What goes to one other end of {@link RequestLink}: parts wait here until they are taken. Loop thread only. */
-final class LinkPeer {
+/** What goes to one other end of {@code RequestLink}: parts wait here until they are taken. Loop thread only. */
+public final class LinkPeer {
     /** A frame goes whole into one message of Aeron's. */
     private static final int PART = BufferPlan.MAX_CONTROL_FRAME - LinkFrame.HEADER;
     /** What a waiting part takes on the heap beside its payload. */
@@ -21,14 +24,14 @@ final class LinkPeer {
     private long undelivered;
     private long heldBytes;
 
-    LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan, long giveUpNs) {
+    public LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan, long giveUpNs) {
         this.lookup = lookup;
         this.outbound = outbound;
         this.plan = plan;
         this.giveUpNs = giveUpNs;
     }
 
-    void add(long id, int kind, int ownPort, byte[] message, long nowNs) {
+    public void add(long id, int kind, int ownPort, byte[] message, long nowNs) {
         if (parts.isEmpty()) {
             waitingSinceNs = nowNs;
         }
@@ -47,7 +50,7 @@ final class LinkPeer {
      *
      * @return how much was done
      */
-    int flush(long nowNs) {
+    public int flush(long nowNs) {
         lookup.poll(nowNs).ifPresent(address -> outbound.channel(plan.controlChannel(address), nowNs));
         int work = outbound.open(nowNs);
         if (!parts.isEmpty()) {
@@ -84,29 +87,29 @@ final class LinkPeer {
     }
 
     /** Returns whether more than one part is on its way, and some of it has arrived since the last call. */
-    boolean takeProgress() {
+    public boolean takeProgress() {
         final long before = undelivered;
         undelivered = outbound.undeliveredBytes();
         return undelivered > PART && undelivered < before;
     }
 
     /** Whether {@link #flush} has something to do soon though nothing is added. */
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return !parts.isEmpty() || outbound.isMissing() || outbound.isChangingTerms();
     }
 
     /** Returns the memory that waiting parts take. */
-    long heldBytes() {
+    public long heldBytes() {
         return heldBytes;
     }
 
     /** Gives the publication up; what waits is lost. */
-    void close() {
+    public void close() {
         outbound.close();
     }
 
     /** Called now and then: gives the publication up when nothing was sent since the last call. */
-    boolean restsIfIdle() {
+    public boolean restsIfIdle() {
         if (parts.isEmpty()) {
             outbound.restIfIdle();
         }

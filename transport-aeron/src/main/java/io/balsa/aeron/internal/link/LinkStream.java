@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +12,18 @@ import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
+import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Receives the messages of one Aeron stream for a {@link RequestLink}. At a client port each key has one, so the
+ * Receives the messages of one Aeron stream for a {@code RequestLink}. At a client port each key has one, so the
  * subscription tells who sent a message; the ids in a frame's own header are the sender's word. Loop thread only.
  */
-final class LinkStream {
+public final class LinkStream {
     private static final int POLL_LIMIT = 64;
     /** Aeron's limit with the shortest terms. */
     private static final int LONGEST_FRAME = BufferPlan.CONTROL_TERM / 8;
@@ -35,7 +39,7 @@ final class LinkStream {
     private boolean isClosed;
 
     /** Takes what arrives. */
-    interface Listener {
+    public interface Listener {
         /** Returns whether a message of several parts, of which so many bytes have come, may go on. */
         boolean onPart(long id, int held, int length);
 
@@ -53,11 +57,11 @@ final class LinkStream {
         registration = client.asyncAddSubscription(channel, id, aeron::onImage, this::onGone);
     }
 
-    int id() {
+    public int id() {
         return id;
     }
 
-    ClientGrant grant() {
+    public ClientGrant grant() {
         return grant;
     }
 
@@ -100,7 +104,7 @@ final class LinkStream {
         return bytes;
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return isClosed;
     }
 

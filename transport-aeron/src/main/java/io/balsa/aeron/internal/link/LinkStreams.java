@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -9,10 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.exceptions.RegistrationException;
+import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.internal.ClientSecret;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.TransportException;
 
 /** Holds the streams on the socket of one link: its own, and one for each client key in force. Loop thread only. */
-final class LinkStreams {
+public final class LinkStreams {
     private static final long OPEN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final EmbeddedAeron aeron;
@@ -23,7 +27,7 @@ final class LinkStreams {
     private final List<LinkStream> all = new ArrayList<>();
     private final Map<ClientSecret, LinkStream> ofKeys = new HashMap<>();
 
-    LinkStreams(EmbeddedAeron aeron, InetSocketAddress bind, int stream, LinkStream.Listener listener) {
+    public LinkStreams(EmbeddedAeron aeron, InetSocketAddress bind, int stream, LinkStream.Listener listener) {
         this.aeron = aeron;
         this.listener = listener;
         final String host = bind.getAddress().getHostAddress();
@@ -32,7 +36,7 @@ final class LinkStreams {
     }
 
     /** Runs the driver until the socket is open, and returns its address. */
-    Endpoint awaitSocket() {
+    public Endpoint awaitSocket() {
         final long deadlineNs = System.nanoTime() + OPEN_TIMEOUT_NS;
         while (true) {
             aeron.invoke(false);
@@ -53,12 +57,12 @@ final class LinkStreams {
     }
 
     /** Returns the stream on which this link asks. */
-    LinkStream own() {
+    public LinkStream own() {
         return own;
     }
 
     /** Puts these keys in force. Holders of a key that stays keep their sessions, also when its rights change. */
-    void admitOnly(Map<ClientSecret, ClientGrant> grants) {
+    public void admitOnly(Map<ClientSecret, ClientGrant> grants) {
         for (final ClientSecret key : List.copyOf(ofKeys.keySet())) {
             if (!grants.containsKey(key)) {
                 aeron.sockets().gates.revoke(key.stream());
@@ -77,7 +81,7 @@ final class LinkStreams {
         });
     }
 
-    int poll() {
+    public int poll() {
         int work = 0;
         for (int i = 0; i < all.size(); i++) {
             work += all.get(i).poll();
@@ -86,7 +90,7 @@ final class LinkStreams {
     }
 
     /** Returns the bytes of all incomplete messages. */
-    long heldBytes() {
+    public long heldBytes() {
         return all.stream().mapToLong(LinkStream::heldBytes).sum();
     }
 

@@ -1,14 +1,23 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.peer;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.internal.Endpoints;
+import io.balsa.aeron.internal.Streams;
+import io.balsa.aeron.internal.address.AddressLookup;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.driver.DriverSockets;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.stream.FrameCounters;
+import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Transport;
 
 /**
  * One other node: three streams towards it, at the address to which its name leads now. Loop thread only.
  */
-final class Peer {
+public final class Peer {
     private final int id;
     private final AddressLookup.NameService names;
     private final Route route;
@@ -29,8 +38,9 @@ final class Peer {
      * @param endpoint where to look for it
      * @param known    the address, where somebody has asked for it just now
      */
-    Peer(int id, Endpoint endpoint, Optional<InetSocketAddress> known, AddressLookup.NameService names, Route route,
-         EmbeddedAeron aeron, FrameCounters counters, long nowNs) {
+    public Peer(int id, Endpoint endpoint, Optional<InetSocketAddress> known, AddressLookup.NameService names,
+                Route route,
+                EmbeddedAeron aeron, FrameCounters counters, long nowNs) {
         this.id = id;
         this.endpoint = endpoint;
         this.names = names;
@@ -45,13 +55,13 @@ final class Peer {
 
     /** Knows the way to an address. */
     @FunctionalInterface
-    interface Route {
+    public interface Route {
         /** This peer is there from now on; returns the sizes for what is sent to it. */
         BufferPlan to(int peer, InetSocketAddress address);
     }
 
     /** Looks for it there from now on. Frames go to the former address until the new one is known. */
-    void moveTo(Endpoint there, long nowNs) {
+    public void moveTo(Endpoint there, long nowNs) {
         if (!there.equals(endpoint)) {
             endpoint = there;
             lookup = new AddressLookup(there, names, Optional.empty(), nowNs);
@@ -60,11 +70,11 @@ final class Peer {
     }
 
     /** For an operator. */
-    String name() {
+    public String name() {
         return "node " + id + " (" + endpoint + ")";
     }
 
-    Endpoint endpoint() {
+    public Endpoint endpoint() {
         return endpoint;
     }
 
@@ -72,40 +82,40 @@ final class Peer {
         return address;
     }
 
-    Outbound outbound(int stream) {
+    public Outbound outbound(int stream) {
         return stream == Transport.CONTROL ? control : stream == Transport.APPEND ? append : snapshot;
     }
 
     /** Makes the publications that are missing; see {@link Outbound#open}. */
-    int open(long nowNs) {
+    public int open(long nowNs) {
         return control.open(nowNs) + append.open(nowNs) + snapshot.open(nowNs);
     }
 
     /** Fits the terms of all streams to their load, and returns how much was done. */
-    int fitTerms(long nowNs) {
+    public int fitTerms(long nowNs) {
         return control.fitTerms(0, true, nowNs) + append.fitTerms(0, true, nowNs) + snapshot.fitTerms(0, true, nowNs);
     }
 
-    boolean isChangingTerms() {
+    public boolean isChangingTerms() {
         return control.isChangingTerms() || append.isChangingTerms() || snapshot.isChangingTerms();
     }
 
-    boolean isMissing() {
+    public boolean isMissing() {
         return control.isMissing() || append.isMissing() || snapshot.isMissing();
     }
 
     /** Whether nobody knows its address yet. */
-    boolean isLost() {
+    public boolean isLost() {
         return address.isEmpty();
     }
 
     /** The engine has not heard it for some time. */
-    void lookAgain(long nowNs) {
+    public void lookAgain(long nowNs) {
         lookup.again(nowNs);
     }
 
     /** Follows the peer to a new address, and renews what it does not answer. Called a few times a second. */
-    void lookAfter(long nowNs) {
+    public void lookAfter(long nowNs) {
         final boolean wasAnswered = answered;
         answered = control.isAnswered();
         if (wasAnswered && !answered) {
@@ -120,7 +130,7 @@ final class Peer {
         snapshot.renewIfUnanswered(wasAnswered && answered, nowNs);
     }
 
-    void close() {
+    public void close() {
         ports.ifPresent(PortCheck::close);
         control.close();
         append.close();

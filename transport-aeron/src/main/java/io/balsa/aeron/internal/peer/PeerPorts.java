@@ -1,8 +1,9 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.peer;
 
 import java.net.InetSocketAddress;
 import java.util.Map;
 
+import io.balsa.aeron.internal.Endpoints;
 import io.balsa.aeron.internal.seal.PortName;
 
 /**
@@ -11,7 +12,8 @@ import io.balsa.aeron.internal.seal.PortName;
  * @param firstPort the lower port that this node has bound
  * @param peers     the present peers by node id
  */
-record PeerPorts(long clusterId, int nodeId, int firstPort, Map<Integer, Peer> peers) implements PortName.Directory {
+public record PeerPorts(long clusterId, int nodeId, int firstPort, Map<Integer, Peer> peers)
+    implements PortName.Directory {
     @Override
     public PortName own(InetSocketAddress bound) {
         return new PortName(clusterId, nodeId, bound.getPort() == firstPort ? PortName.RAFT : PortName.SNAPSHOTS);

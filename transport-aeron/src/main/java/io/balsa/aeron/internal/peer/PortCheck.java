@@ -1,6 +1,10 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.peer;
 
 import java.net.InetSocketAddress;
+
+import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.internal.driver.DriverSockets;
+import io.balsa.aeron.internal.stream.Outbound;
 
 /**
  * Logs which port of a peer on another host does not answer, with the likely cause. A peer that has answered and then

@@ -1,11 +1,11 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.peer;
 
 import java.util.concurrent.TimeUnit;
 
 /** Decides when a port that should answer and does not is worth a log line: after some seconds, once an outage. */
-final class SilentPort {
+public final class SilentPort {
     /** Longer than a living peer takes to drop a broken connection and to accept it anew. */
-    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(6);
+    public static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(6);
     /** Signs of life come several times a second, and some are lost. */
     private static final long SIGN_LASTS_NS = TimeUnit.SECONDS.toNanos(1);
 

@@ -1,11 +1,11 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.stream;
 
 /** Written by the loop thread only. */
-final class FrameCounters {
-    long sent;
-    long received;
-    long backPressured;
-    long notConnected;
-    long adminAction;
-    long reopened;
+public final class FrameCounters {
+    public long sent;
+    public long received;
+    public long backPressured;
+    public long notConnected;
+    public long adminAction;
+    public long reopened;
 }

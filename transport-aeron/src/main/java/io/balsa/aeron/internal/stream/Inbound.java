@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.stream;
 
 import io.aeron.Aeron;
 import io.aeron.FragmentAssembler;
@@ -6,11 +6,12 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
 /** Frames of all peers on one stream. */
-final class Inbound implements FragmentHandler {
+public final class Inbound implements FragmentHandler {
     private final FrameCounters counters;
     private final FragmentAssembler assembler = new FragmentAssembler(this);
     private final long registrationId;
@@ -18,13 +19,13 @@ final class Inbound implements FragmentHandler {
     private Transport.FrameHandler handler;
     private int delivered;
 
-    Inbound(EmbeddedAeron aeron, String channel, int streamId, FrameCounters counters) {
+    public Inbound(EmbeddedAeron aeron, String channel, int streamId, FrameCounters counters) {
         this.counters = counters;
         registrationId = aeron.client().asyncAddSubscription(channel, streamId, aeron::onImage, this::onGone);
     }
 
     /** Whether the subscription is there now; asked until it is. */
-    boolean open(Aeron client) {
+    public boolean open(Aeron client) {
         subscription = client.getSubscription(registrationId);
         return subscription != null;
     }
@@ -33,7 +34,7 @@ final class Inbound implements FragmentHandler {
      * A long frame comes as many fragments. They are polled until {@code limit} whole frames were delivered or none
      * is left: a caller that is told "nothing" may go to sleep, so half a frame must not end a poll.
      */
-    int poll(Transport.FrameHandler handler, int limit) {
+    public int poll(Transport.FrameHandler handler, int limit) {
         this.handler = handler;
         delivered = 0;
         int fragments;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.stream;
 
 import java.util.concurrent.TimeUnit;
 
@@ -6,6 +6,11 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.RegistrationException;
+import io.balsa.aeron.internal.Timeouts;
+import io.balsa.aeron.internal.buffer.Channel;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.flow.Flows;
+import io.balsa.aeron.internal.flow.SendFlow;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
@@ -13,7 +18,7 @@ import org.agrona.DirectBuffer;
  * Frames to one peer on one stream: a publication that is made again whenever Aeron gives it up, the peer has moved, or
  * nobody answers it.
  */
-final class Outbound {
+public final class Outbound {
     /** Between attempts to make a publication. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
     /** ADMIN_ACTION means that a term has just been rotated: the same offer works at once. */
@@ -43,7 +48,7 @@ final class Outbound {
      * @param onDemand make the publication when a frame is offered, which is then refused: one that is open costs a
      *                 system call in every turn of the loop, and its log takes memory
      */
-    Outbound(EmbeddedAeron aeron, int streamId, boolean onDemand, FrameCounters counters) {
+    public Outbound(EmbeddedAeron aeron, int streamId, boolean onDemand, FrameCounters counters) {
         client = aeron.client();
         flows = aeron.sockets().flows;
         termChange = new TermChange(client, flows, streamId, aeron.nowNs());
@@ -53,7 +58,7 @@ final class Outbound {
     }
 
     /** Names the peer's channel; until then every frame is refused. Called again when the peer has moved. */
-    void channel(Channel channel, long nowNs) {
+    public void channel(Channel channel, long nowNs) {
         this.channel = channel;
         nextAtNs = nowNs;
         cancelRequest();
@@ -63,7 +68,7 @@ final class Outbound {
     }
 
     /** The peer is none any more: gives the buffers back. */
-    void close() {
+    public void close() {
         channel = null;
         cancelRequest();
         if (publication != null) {
@@ -78,12 +83,12 @@ final class Outbound {
         }
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return publication != null;
     }
 
     /** Whether the peer, or whoever has its address now, receives what is offered. */
-    boolean isAnswered() {
+    public boolean isAnswered() {
         return publication != null && publication.isConnected();
     }
 
@@ -93,7 +98,7 @@ final class Outbound {
      *
      * @param mayRenew false where the peer may be down, and a new publication would be made for nobody
      */
-    void renewIfUnanswered(boolean mayRenew, long nowNs) {
+    public void renewIfUnanswered(boolean mayRenew, long nowNs) {
         if (publication == null || publication.isConnected()) {
             unansweredSinceNs = ANSWERED;
         } else if (unansweredSinceNs == ANSWERED) {
@@ -104,12 +109,12 @@ final class Outbound {
     }
 
     /** Whether {@link #open} has something to do. */
-    boolean isMissing() {
+    public boolean isMissing() {
         return publication == null && (wanted || !onDemand);
     }
 
     /** Gives up a publication made on demand when no frame was offered since the last call. */
-    void restIfIdle() {
+    public void restIfIdle() {
         if (onDemand && publication != null) {
             if (!wanted && undeliveredBytes() == 0) {
                 release();
@@ -124,7 +129,7 @@ final class Outbound {
      * @return how much was done
      * @throws RegistrationException when the driver refused; the next attempt is after a pause
      */
-    int open(long nowNs) {
+    public int open(long nowNs) {
         if (channel == null || !isMissing()) {
             return 0;
         }
@@ -155,7 +160,7 @@ final class Outbound {
      *
      * @return how much was done
      */
-    int fitTerms(long expectedBytes, boolean maySwitch, long nowNs) {
+    public int fitTerms(long expectedBytes, boolean maySwitch, long nowNs) {
         if (flow == null) {
             return 0;
         }
@@ -168,21 +173,21 @@ final class Outbound {
         return termChange.isUnderWay() ? 0 : 1;
     }
 
-    boolean expectsNewTerms(long nowNs) {
+    public boolean expectsNewTerms(long nowNs) {
         return termChange.isImminent(roundTripNs(), nowNs);
     }
 
-    boolean isChangingTerms() {
+    public boolean isChangingTerms() {
         return termChange.isUnderWay();
     }
 
     /** See {@link Transport#roundTripNs}. */
-    long roundTripNs() {
+    public long roundTripNs() {
         return flow == null ? 0 : flow.roundTrip().smoothedNs();
     }
 
     /** See {@link Transport#undeliveredBytes}. On this host, what has left has arrived. */
-    long undeliveredBytes() {
+    public long undeliveredBytes() {
         if (!isAnswered()) {
             return 0;
         }
@@ -191,7 +196,7 @@ final class Outbound {
         return Math.max(0, publication.position() - Math.max(0, delivered)) + termChange.undeliveredBytes();
     }
 
-    int offer(DirectBuffer buffer, int offset, int length) {
+    public int offer(DirectBuffer buffer, int offset, int length) {
         wanted = true;
         if (publication == null) {
             counters.notConnected++;

@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.stream;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -6,6 +6,12 @@ import java.util.concurrent.TimeUnit;
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.exceptions.RegistrationException;
+import io.balsa.aeron.internal.Timeouts;
+import io.balsa.aeron.internal.address.OwnAddress;
+import io.balsa.aeron.internal.buffer.Channel;
+import io.balsa.aeron.internal.flow.Flows;
+import io.balsa.aeron.internal.flow.SendFlow;
+import io.balsa.aeron.internal.flow.TermLengths;
 import org.agrona.CloseHelper;
 
 /**

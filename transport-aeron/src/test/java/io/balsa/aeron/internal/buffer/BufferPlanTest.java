@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.Optional;
 
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.Loopback;
+import io.balsa.aeron.Profile;
+import io.balsa.aeron.internal.flow.TermLengths;
 import io.balsa.aeron.internal.seal.Envelopes;
 import io.balsa.raft.spi.TransportException;
 import org.junit.jupiter.api.Test;

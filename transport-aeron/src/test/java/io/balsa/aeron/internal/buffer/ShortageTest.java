@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.buffer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

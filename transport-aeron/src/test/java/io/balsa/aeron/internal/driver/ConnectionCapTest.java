@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounters;
+import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.ClientRoom;
+import io.balsa.aeron.internal.flow.Flows;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 import org.junit.jupiter.api.Test;

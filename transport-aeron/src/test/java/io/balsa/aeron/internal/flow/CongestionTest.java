@@ -1,11 +1,11 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.aeron.Bottleneck.Shape;
-import io.balsa.aeron.ModelPath.Sender;
+import io.balsa.aeron.internal.flow.Bottleneck.Shape;
+import io.balsa.aeron.internal.flow.ModelPath.Sender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

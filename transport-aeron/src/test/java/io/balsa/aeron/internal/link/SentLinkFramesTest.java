@@ -1,4 +1,4 @@
-package io.balsa.aeron;
+package io.balsa.aeron.internal.link;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,10 +10,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.SentLinkFrames;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Frames of {@link RequestLink} as commit f1143fa wrote them. {@code .ci/formats/record} makes them again. */
+/** Frames of {@code RequestLink} as commit f1143fa wrote them. {@code .ci/formats/record} makes them again. */
 class SentLinkFramesTest {
     private final List<String> recorded = recorded();
 

@@ -18,8 +18,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.aeron.ClusterKey;
-import io.balsa.aeron.QuietWire;
 import io.balsa.aeron.SealStatus;
+import io.balsa.aeron.internal.driver.QuietWire;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
