@@ -53,7 +53,7 @@ public final class DutyCycle {
 
     private long firstIndex;
     private int level;
-    private boolean isVerdictKept;
+    private boolean isSecondFoundingMarked;
     private boolean isNamingKept;
     private long askedForRoomNs;
     private boolean closed;
@@ -113,7 +113,7 @@ public final class DutyCycle {
         do {
             work += parts.transport.poll(parts.inbox, FRAMES_PER_CYCLE);
         } while (parts.forwarded != null && parts.forwarded.expectsMore(FRAMES_PER_CYCLE));
-        keepVerdict();
+        markSecondFounding();
         keepNaming();
         work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
         parts.proposals.publishWait(parts.backlog.entryNs());
@@ -165,9 +165,9 @@ public final class DutyCycle {
     }
 
     /** The log of a second founding holds no evidence against it, so the storage must. */
-    private void keepVerdict() {
-        if (!isVerdictKept && core.belonging().isSecondFounding()) {
-            isVerdictKept = true;
+    private void markSecondFounding() {
+        if (!isSecondFoundingMarked && core.belonging().isSecondFounding()) {
+            isSecondFoundingMarked = true;
             if (!parts.storage.isSecondFounding()) {
                 parts.storage.markSecondFounding();
             }

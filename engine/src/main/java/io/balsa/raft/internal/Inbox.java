@@ -166,25 +166,25 @@ public final class Inbox implements Transport.FrameHandler {
             && envelope.clusterId() == clusterId && envelope.to() == selfId && envelope.from() != selfId;
         row = links.rowOf(envelope.from());
         if (row < 0 && toUs && header.templateId() == HelloDecoder.TEMPLATE_ID
-            && handshakes.welcome(header, envelope, buffer, offset, length)) {
+            && handshakes.addStranger(header, envelope, buffer, offset, length)) {
             row = links.rowOf(envelope.from());
         }
         if (!toUs || row < 0 || header.blockLength() < leastBlockLength(header.templateId(), header.version())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             dropped++;
-            if (toUs && row < 0 && !handshakes.mayComeFromAnybody()) {
+            if (toUs && row < 0 && !handshakes.acceptsStrangers()) {
                 trouble.onStranger(envelope.from(), nowNs);
             }
             noteOtherCluster();
         } else if (header.templateId() == HelloDecoder.TEMPLATE_ID) {
             dropped += handshakes.take(header, envelope, row, buffer, offset, length, nowNs) ? 0 : 1;
             leadership.onHandshake();
-        } else if (handshakes.fence().shutsOut(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
+        } else if (handshakes.fence().fences(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
             sendHandshake(); // so that a peer that restarted, or took us for our former run, learns better
         } else if (!wrapAndCheck(buffer, offset)) {
             dropped++;
-        } else if (usurps(handshakes.fence())) {
+        } else if (leadsWithoutRight(handshakes.fence())) {
             dropped++;
             if (handshakes.fence().isRivalFounder(row)) {
                 trouble.onRivalFounder(envelope.from(), nowNs);
@@ -197,7 +197,7 @@ public final class Inbox implements Transport.FrameHandler {
     }
 
     /** Whether this frame is a candidate's or a leader's, and its sender may be neither. */
-    private boolean usurps(StorageFence fence) {
+    private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> fence.mayNotLead(row) && !fence.mayProveAnotherFounding(row);
             case RequestVoteDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,

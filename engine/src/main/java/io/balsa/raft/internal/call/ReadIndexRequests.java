@@ -85,13 +85,13 @@ public final class ReadIndexRequests {
     }
 
     /** Asks the leader though nobody waits for it. */
-    void wonder() {
+    void refresh() {
         isWanted = true;
     }
 
     /** Sends what is to be sent, and lets nobody wait for ever. */
     void poll(long nowNs) {
-        refuseWhoWaitsTooLong(nowNs);
+        refuseOverdue(nowNs);
         if (!isOpen && (answered != tail || isWanted)) {
             number++;
             isOpen = true;
@@ -160,7 +160,7 @@ public final class ReadIndexRequests {
     }
 
     /** Nobody has answered; or the leader is silent since, and the state may never come so far. */
-    private void refuseWhoWaitsTooLong(long nowNs) {
+    private void refuseOverdue(long nowNs) {
         while (head != tail && nowNs - askedNs[(int) head & mask] >= timeoutNs
             && (head == answered || core.belonging().lacksLeader())) {
             answered = Math.max(answered, head + 1);

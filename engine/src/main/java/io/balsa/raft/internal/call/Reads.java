@@ -91,7 +91,7 @@ public final class Reads {
             atLeader.ask(slot); // which refuses: this state falls behind for good, or never was the group's
         } else if (maxAgeNs == Reading.STALE.maxAgeNs()) {
             if (freshness.ageNs(nowNs) >= NEWS_NS && othersAnswer()) {
-                requests.wonder();
+                requests.refresh();
             }
             if (appliedIndex < recoveredIndex) {
                 early.addInt(slot);

@@ -41,9 +41,9 @@ public final class Credentials implements Rows.Table {
     private final short[] wish = new short[Rows.MAX];
     private final String[] address = new String[Rows.MAX];
     /** What the newest configuration says. */
-    private final long[] namedStore = new long[Rows.MAX];
+    private final long[] namedStoreId = new long[Rows.MAX];
     private int level = Levels.FIRST;
-    private boolean news = true;
+    private boolean hasChanged = true;
 
     /** Takes as {@code ownLevel} the newest level that this node's program and storage know. */
     public Credentials(Links links, Configurations configurations, int ownLevel) {
@@ -63,26 +63,26 @@ public final class Credentials implements Rows.Table {
         committedLevel[row] = 0;
         wish[row] = Wish.NOTHING.value();
         address[row] = "";
-        namedStore[row] = Membership.ANY_STORE;
+        namedStoreId[row] = Membership.ANY_STORE;
     }
 
     /** This configuration counts from now on. */
     public void configured(Members members) {
         Levels.requireKnown(members.level(), ownLevel);
-        news = true;
+        hasChanged = true;
         level = members.level();
-        Arrays.fill(namedStore, Membership.ANY_STORE);
+        Arrays.fill(namedStoreId, Membership.ANY_STORE);
         for (final Membership.Member member : members.membership().members()) {
             final int row = links.rowOf(member.id());
             if (row >= 0) {
-                namedStore[row] = member.store();
+                namedStoreId[row] = member.store();
             }
         }
     }
 
     /** The present run of a peer has said this of itself. */
     void onHello(int row, int itSpeaks, boolean itRecovers, Wish itsWish, String at) {
-        news = true;
+        hasChanged = true;
         speaks[row] = itSpeaks;
         recovers[row] = itRecovers;
         wish[row] = itsWish.value();
@@ -139,7 +139,7 @@ public final class Credentials implements Rows.Table {
     /** Whether what this peer promises counts. One that recovers unsafely counts whatever directory it has left. */
     public boolean count(int row) {
         return knowsLevel(row)
-            && (namedStore[row] == Membership.ANY_STORE || namedStore[row] == links.storeId(row) || recovers[row]);
+            && (namedStoreId[row] == Membership.ANY_STORE || namedStoreId[row] == links.storeId(row) || recovers[row]);
     }
 
     /** Whether this peer's program can read what is written here. */
@@ -154,17 +154,17 @@ public final class Credentials implements Rows.Table {
 
     /** Whether the newest configuration gives this peer's id to another directory than that one. */
     boolean namesAnother(int row, long store) {
-        return namedStore[row] != Membership.ANY_STORE && namedStore[row] != store;
+        return namedStoreId[row] != Membership.ANY_STORE && namedStoreId[row] != store;
     }
 
-    /** Whether a greeting or the configuration has changed since somebody compared them, see {@link #areRead}. */
-    boolean haveNews() {
-        return news;
+    /** Whether a greeting or the configuration has changed since somebody compared them, see {@link #markRead}. */
+    boolean hasChanged() {
+        return hasChanged;
     }
 
     /** @param all false if something was put off */
-    void areRead(boolean all) {
-        news = !all;
+    void markRead(boolean all) {
+        hasChanged = !all;
     }
 
     /** Returns the newest level that this peer's program knows. */

@@ -63,15 +63,15 @@ public final class HandshakeReceiver {
      *
      * @return whether that server has a row now
      */
-    public boolean welcome(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer, int offset,
-                           int length) {
+    public boolean addStranger(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer, int offset,
+                               int length) {
         if (!isWhole(header, buffer, offset, length) || header.version() < HelloDecoder.speaksSinceVersion()) {
             return false;
         }
         final boolean belongs =
-            hello.wish() == Wish.TO_JOIN || hello.configurationIndex() > 0 || mayComeFromAnybody();
+            hello.wish() == Wish.TO_JOIN || hello.configurationIndex() > 0 || acceptsStrangers();
         hello.skipAdvertised();
-        return belongs && addresses.welcomes(envelope.from(), hello.at());
+        return belongs && addresses.addStranger(envelope.from(), hello.at());
     }
 
     /** Returns who may speak under which id. */
@@ -85,7 +85,7 @@ public final class HandshakeReceiver {
     }
 
     /** Whether the log says who belongs to the group, or this node is new to it. */
-    public boolean mayComeFromAnybody() {
+    public boolean acceptsStrangers() {
         return configurations.newestIndex() > 0 || core.belonging().asksToJoin();
     }
 
@@ -158,7 +158,7 @@ public final class HandshakeReceiver {
         }
         final StorageFence.Claim claim = header.version() < HelloDecoder.speaksSinceVersion() ? null
             : StorageFence.Claim.of(hello, envelope.reserved());
-        if (claim != null && shutsOut(envelope, row, claim, nowNs)) {
+        if (claim != null && fences(envelope, row, claim, nowNs)) {
             return false;
         }
         if (hello.storeId() != links.storeId(row)) {
@@ -189,7 +189,7 @@ public final class HandshakeReceiver {
     }
 
     /** Refuses a directory that is out, and tells it so where that costs the group nothing. */
-    private boolean shutsOut(EnvelopeDecoder envelope, int row, StorageFence.Claim claim, long nowNs) {
+    private boolean fences(EnvelopeDecoder envelope, int row, StorageFence.Claim claim, long nowNs) {
         final int limit = hello.limit();
         hello.skipAdvertised();
         final String address = hello.at();
@@ -214,12 +214,12 @@ public final class HandshakeReceiver {
      * other only against a founding that has never grown; so a second founding stops no member of the first. A node
      * that hears a leader learns the truth from that.
      */
-    private void onVerdict(EnvelopeDecoder envelope) {
+    private void onRemovalNotice(EnvelopeDecoder envelope) {
         if (envelope.toBoot() != links.ownBoot() || hello.configurationIndex() < configurations.newestIndex()
             || !(core.isVoter() || core.belonging().wasNamed()) || core.belonging().leaderHeard() >= 0) {
             return;
         }
-        if (fence.isKin(envelope.from(), hello.storeId())) {
+        if (fence.isListed(envelope.from(), hello.storeId())) {
             core.belonging().onRemoved();
         } else if (!core.belonging().mayHaveGrown()) {
             onEarlierFounding(envelope.from(), (envelope.reserved() & StorageFence.IS_TAKEN) != 0);
@@ -230,14 +230,14 @@ public final class HandshakeReceiver {
      * A founder that has missed all configurations of its own group hears of its removal in the same words, and may be
      * added again. So without a successor only a leader takes them for proof of two foundings.
      */
-    private void onEarlierFounding(int witness, boolean hasSuccessor) {
-        if (hasSuccessor && core.lastIndex() == 0) {
+    private void onEarlierFounding(int witness, boolean isTaken) {
+        if (isTaken && core.lastIndex() == 0) {
             storage.votes().demote(links.ownBoot() >>> 32);
             throw new RaftException("this empty directory was to found a group, but node " + witness
                 + " knows that group with another directory for node " + selfId + ". This node stops; it may be "
                 + "started again, and is then rebuilt by its peers before it votes");
         }
-        if (hasSuccessor || core.role() == Role.LEADER) {
+        if (isTaken || core.role() == Role.LEADER) {
             core.belonging().onSecondFounding();
         } else {
             core.belonging().onRemoved();
@@ -269,12 +269,12 @@ public final class HandshakeReceiver {
             final int leaderRow = links.rowOf(hello.leaderId());
             if (leaderRow >= 0 && !leaderAt.isEmpty() && leaderAt.equals(credentials.address(leaderRow))
                 && hello.configurationIndex() > configurations.newestIndex()
-                && fence.isKin(envelope.from(), hello.storeId())) {
-                fence.onVouchedFor(leaderRow);
+                && fence.isListed(envelope.from(), hello.storeId())) {
+                fence.trustAsLeader(leaderRow);
             }
         }
         if (!isOfLevel1 && hello.standingHere() == StandingHere.REMOVED) {
-            onVerdict(envelope);
+            onRemovalNotice(envelope);
         }
         final boolean votes = hello.votes() == BooleanType.YES;
         final boolean recovers = hello.recovers() == BooleanType.YES;
@@ -299,7 +299,7 @@ public final class HandshakeReceiver {
      */
     private void locateLeader(int leader, String address) {
         final boolean maybeMember =
-            links.rowOf(leader) >= 0 || mayComeFromAnybody() || hello.configurationIndex() > 0;
+            links.rowOf(leader) >= 0 || acceptsStrangers() || hello.configurationIndex() > 0;
         if (!address.isEmpty() && core.belonging().lacksLeader() && maybeMember) {
             addresses.onLeader(leader, address);
         }

@@ -14,7 +14,7 @@ public final class HandshakeTimers implements Rows.Table {
     /** Election timeouts that a server which is no member may be silent and still be known here. */
     private static final int STRANGER_TIMEOUTS = 10;
     /** After so many questions for the leader, elections are taken to fail for want of addresses. */
-    private static final int VAIN_QUESTIONS = 5;
+    private static final int UNANSWERED_QUESTIONS = 5;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -106,7 +106,7 @@ public final class HandshakeTimers implements Rows.Table {
         } else if (nowNs >= askNs) {
             if (askNs != 0) {
                 addresses.tryOtherAddresses();
-                addresses.nameCandidate(++questions >= VAIN_QUESTIONS);
+                addresses.nameCandidate(++questions >= UNANSWERED_QUESTIONS);
                 links.repeatHandshake();
             }
             askNs = nowNs + 2 * electionTimeoutNs;

@@ -18,7 +18,7 @@ import io.balsa.raft.wire.Wish;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** What this node says of itself in its greetings: what it kept, how far it is, and what it wants to be. */
-public final class Introduction implements Outbox.Words {
+public final class Introduction implements Outbox.HandshakeWriter {
     private final RaftCore core;
     private final Configurations configurations;
     private final Credentials credentials;

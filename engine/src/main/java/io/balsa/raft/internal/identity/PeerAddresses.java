@@ -165,7 +165,7 @@ public final class PeerAddresses {
         if (rows.rowOf(leader) >= 0) {
             onHello(leader, address);
         } else if (leader != selfId) {
-            welcomes(leader, address);
+            addStranger(leader, address);
         }
     }
 
@@ -174,7 +174,7 @@ public final class PeerAddresses {
      *
      * @return whether it has one now, and can be answered
      */
-    boolean welcomes(int stranger, String address) {
+    boolean addStranger(int stranger, String address) {
         final boolean can = rows.haveRoom() && !address.isEmpty() && canLocate(stranger, address);
         if (can) {
             rows.give(stranger);

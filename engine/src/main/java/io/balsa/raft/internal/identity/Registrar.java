@@ -58,7 +58,7 @@ public final class Registrar {
         if (core.role() == Role.LEADER && core.administration().mayChange()) {
             final Members newest = newest();
             if (newest.level() >= Levels.MEMBERS) {
-                writeNews(newest, nowNs);
+                writeChanges(newest, nowNs);
             } else {
                 final int level = upgrades.levelOfNewGroup(newest.voters(), nowNs);
                 if (level > newest.level()) {
@@ -68,13 +68,13 @@ public final class Registrar {
         }
     }
 
-    private void writeNews(Members newest, long nowNs) {
-        if (credentials.haveNews()) { // nearly never, and looking at them makes garbage
+    private void writeChanges(Members newest, long nowNs) {
+        if (credentials.hasChanged()) { // nearly never, and looking at them makes garbage
             final boolean mayMove = movedNs == 0 || nowNs - movedNs >= MOVES_NS;
             isPutOff = false;
             final Members known = known(newest, mayMove);
             if (known.membership().equals(newest.membership())) {
-                credentials.areRead(mayMove && !isPutOff);
+                credentials.markRead(mayMove && !isPutOff);
             } else {
                 movedNs = mayMove ? nowNs : movedNs;
                 core.administration().change(known, nowNs);

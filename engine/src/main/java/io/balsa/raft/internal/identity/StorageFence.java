@@ -40,7 +40,7 @@ public final class StorageFence implements Rows.Table {
     /** Election timeouts within which a member that has lost its leader greets it again, with room to spare. */
     private static final int RETURN_TIMEOUTS = 6;
     /** So many former directories of one id are remembered. */
-    private static final int FORMER_STORES = 16;
+    private static final int FORMER_STORE_IDS = 16;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -48,12 +48,12 @@ public final class StorageFence implements Rows.Table {
     private final Credentials credentials;
     private final Claim[] claims = new Claim[Rows.MAX];
     /** The directory that is heard as a leader, whichever configurations this log passes while it catches up. */
-    private final long[] trustedStore = new long[Rows.MAX];
+    private final long[] trustedStoreId = new long[Rows.MAX];
     /** Since when the directory in each row has asked this node, as leader of that term, for another one's seat. */
     private final long[] askedNs = new long[Rows.MAX];
     private final long[] askedInTerm = new long[Rows.MAX];
     /** The directories that had each row before the present one, the latest first, and whether it is among them. */
-    private final long[][] formerStores = new long[Rows.MAX][FORMER_STORES];
+    private final long[][] formerStoreIds = new long[Rows.MAX][FORMER_STORE_IDS];
     private final boolean[] hasReturned = new boolean[Rows.MAX];
     private final long electionTimeoutNs;
     private final boolean isFounder;
@@ -98,10 +98,10 @@ public final class StorageFence implements Rows.Table {
     @Override
     public void clear(int row) {
         claims[row] = null;
-        trustedStore[row] = Links.UNKNOWN;
+        trustedStoreId[row] = Links.UNKNOWN;
         askedNs[row] = 0;
         askedInTerm[row] = 0;
-        formerStores[row] = new long[FORMER_STORES]; // all Links.UNKNOWN
+        formerStoreIds[row] = new long[FORMER_STORE_IDS]; // all Links.UNKNOWN
         hasReturned[row] = false;
     }
 
@@ -131,14 +131,14 @@ public final class StorageFence implements Rows.Table {
     /** Moves the directory to the front, so that two which take turns push no other one out. */
     private void rememberFormer(int row, long store) {
         final int place = placeOf(row, store);
-        System.arraycopy(formerStores[row], 0, formerStores[row], 1, place < 0 ? FORMER_STORES - 1 : place);
-        formerStores[row][0] = store;
+        System.arraycopy(formerStoreIds[row], 0, formerStoreIds[row], 1, place < 0 ? FORMER_STORE_IDS - 1 : place);
+        formerStoreIds[row][0] = store;
     }
 
     /** Returns the place of a directory among the row's former ones, or -1. */
     private int placeOf(int row, long store) {
-        for (int place = 0; place < FORMER_STORES; place++) {
-            if (formerStores[row][place] == store) {
+        for (int place = 0; place < FORMER_STORE_IDS; place++) {
+            if (formerStoreIds[row][place] == store) {
                 return place;
             }
         }
@@ -146,8 +146,8 @@ public final class StorageFence implements Rows.Table {
     }
 
     /** A member with a newer configuration follows the peer in this row, so this log only lags. */
-    void onVouchedFor(int row) {
-        trustedStore[row] = links.storeId(row);
+    void trustAsLeader(int row) {
+        trustedStoreId[row] = links.storeId(row);
     }
 
     /** Returns whether a directory that has voted claims the row of the committed member, while that one serves. */
@@ -155,7 +155,7 @@ public final class StorageFence implements Rows.Table {
         final long holder = links.storeId(row);
         final long index = configurations.committedIndex(core.commitIndex());
         return (claim.votes() || claim.hasVoted()) && claim.store() != holder && claim.index() <= index
-            && isKin(links.id(row), holder) && configurations.at(index).knowsStoreOf(links.id(row))
+            && isListed(links.id(row), holder) && configurations.at(index).knowsStoreOf(links.id(row))
             && configurations.at(index).isStoreOf(links.id(row), holder)
             && !links.isSilent(row, SERVING_TIMEOUTS * electionTimeoutNs, nowNs);
     }
@@ -203,14 +203,14 @@ public final class StorageFence implements Rows.Table {
     }
 
     private boolean isReplaced(int row, Claim claim) {
-        return credentials.namesAnother(row, claim.store()) && isSucceeded(row, claim);
+        return credentials.namesAnother(row, claim.store()) && hasSuccessor(row, claim);
     }
 
     /**
      * An index proves no descent: a directory whose naming was lost may be the successor of the one that is named. It
      * is sent the log unless its seat {@link #isOccupied}.
      */
-    private boolean isSucceeded(int row, Claim claim) {
+    private boolean hasSuccessor(int row, Claim claim) {
         if (!claim.hasVoted() || (claim.isOpen() && !configurations.nameStore(links.id(row), claim.store()))) {
             return false;
         }
@@ -225,20 +225,20 @@ public final class StorageFence implements Rows.Table {
      */
     private boolean isElsewhere(int row, Claim claim, String address) {
         final long index = configurations.committedIndex(core.commitIndex());
-        final Member seat = ((Members) configurations.newest()).membership().find(links.id(row)).orElse(null);
-        if (seat == null || seat.store() == claim.store() || seat.address().isEmpty() || address.isEmpty()
-            || seat.address().equals(address) || claim.index() > index) {
+        final Member member = ((Members) configurations.newest()).membership().find(links.id(row)).orElse(null);
+        if (member == null || member.store() == claim.store() || member.address().isEmpty() || address.isEmpty()
+            || member.address().equals(address) || claim.index() > index) {
             return false;
         }
         return isTaken(row, claim) ? claim.joins() && claim.wasNamed()
-            : !seat.votes() && !seat.voted() && (claim.hasVoted() || claim.wasNamed());
+            : !member.votes() && !member.voted() && (claim.hasVoted() || claim.wasNamed());
     }
 
     /**
      * Returns whether all but the greetings of this peer are to be dropped. Its claim may be old, so the caller greets
      * it. A peer that has not said which directory it has may have any.
      */
-    public boolean shutsOut(int row) {
+    public boolean fences(int row) {
         if (core.belonging().isSecondFounding()) {
             return true;
         }
@@ -255,14 +255,14 @@ public final class StorageFence implements Rows.Table {
         if (isRivalFounder(row)) {
             return true;
         }
-        trustedStore[row] = links.storeId(row);
+        trustedStoreId[row] = links.storeId(row);
         final int peer = links.id(row);
         if (peer == core.leaderId() || configurations.newestIndex() == 0
             || ((Members) configurations.newest()).isMember(peer)) {
             return false;
         }
         return links.storeId(row) == Links.UNKNOWN || isRemoved(row)
-            || (claims[row] != null && isSucceeded(row, claims[row]));
+            || (claims[row] != null && hasSuccessor(row, claims[row]));
     }
 
     /**
@@ -271,7 +271,7 @@ public final class StorageFence implements Rows.Table {
      */
     public boolean isRivalFounder(int row) {
         final Claim claim = claims[row];
-        return claim != null && claim.founded() && isTaken(row, claim) && claim.store() != trustedStore[row]
+        return claim != null && claim.founded() && isTaken(row, claim) && claim.store() != trustedStoreId[row]
             && !configurations.nameStore(links.id(row), claim.store());
     }
 
@@ -295,7 +295,7 @@ public final class StorageFence implements Rows.Table {
     }
 
     /** Returns whether this node's configuration names that very directory, which thus shares its history. */
-    boolean isKin(int peer, long store) {
+    boolean isListed(int peer, long store) {
         return configurations.newest().knowsStoreOf(peer) && configurations.newest().isStoreOf(peer, store);
     }
 }

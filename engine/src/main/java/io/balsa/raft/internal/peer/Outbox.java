@@ -43,7 +43,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Outbox implements Rows.Table {
     /** Writes what this member says of itself in a handshake. */
-    public interface Words {
+    public interface HandshakeWriter {
         /** Adds them to a greeting for the peer in this row, {@code advertised} among them. */
         void writeTo(HelloEncoder hello, int row, String advertised);
 
@@ -123,7 +123,7 @@ public final class Outbox implements Rows.Table {
     private int partsCode;
 
     private LongSupplier durableIndex = () -> 0;
-    private Words introduction = (to, row, advertised) -> {
+    private HandshakeWriter introduction = (to, row, advertised) -> {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
     private boolean diskFull;
@@ -199,8 +199,8 @@ public final class Outbox implements Rows.Table {
     }
 
     /** Says this of itself from here on, in greetings, and how much of its log counts. */
-    public void introduceItself(Words words, LongSupplier itsDurableIndex) {
-        introduction = words;
+    public void introduceItself(HandshakeWriter writer, LongSupplier itsDurableIndex) {
+        introduction = writer;
         durableIndex = itsDurableIndex;
     }
 

@@ -45,7 +45,7 @@ public final class ForwardedEntries implements Rows.Table {
     private final BooleanSupplier inUse;
     private final Backlog backlog;
     private final UnappliedCommands unapplied = new UnappliedCommands();
-    private final Queue<Parcel> queue = new ArrayDeque<>();
+    private final Queue<Batch> queue = new ArrayDeque<>();
     private final UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
     private final PartAssembly[] assemblies = new PartAssembly[Rows.MAX];
     private final SessionEntry reader = new SessionEntry();
@@ -63,7 +63,7 @@ public final class ForwardedEntries implements Rows.Table {
     }
 
     /** Names its member by id, or {@link #OWN}: the row may be taken back while its entries wait. */
-    private record Parcel(int member, EntryRun entries, long offeredNs) {
+    private record Batch(int member, EntryRun entries, long offeredNs) {
     }
 
     public ForwardedEntries(RaftConfig config, RaftCore core, RaftLog log, Configurations configurations, Rows rows,
@@ -189,7 +189,7 @@ public final class ForwardedEntries implements Rows.Table {
     }
 
     private void enqueue(int member, EntryRun entries, int count) {
-        queue.add(new Parcel(member, entries, stages.stamp()));
+        queue.add(new Batch(member, entries, stages.stamp()));
         queuedBytes += entries.end();
         queuedEntries += count;
     }
@@ -212,18 +212,18 @@ public final class ForwardedEntries implements Rows.Table {
     public int append() {
         int done = 0;
         for (; done < PER_CYCLE && !queue.isEmpty(); done++) {
-            final Parcel parcel = queue.element();
-            final EntryRun entries = parcel.entries;
+            final Batch batch = queue.element();
+            final EntryRun entries = batch.entries;
             if (mayAppend() && isKnownToAll(entries)) {
                 final RaftLog.Room room = proposals.roomFor(entries.firstLength()); // writes the time, if due
                 if (room == RaftLog.Room.BUSY) {
                     break;
                 }
                 if (room == RaftLog.Room.YES) {
-                    append(parcel.member, entries.bytes(), entries.firstOffset(), entries.firstLength(),
-                        parcel.offeredNs);
+                    append(batch.member, entries.bytes(), entries.firstOffset(), entries.firstLength(),
+                        batch.offeredNs);
                 } else if (room == null) {
-                    refuse(parcel.member, reader.wrap(entries.bytes(), entries.firstOffset(), entries.firstLength()));
+                    refuse(batch.member, reader.wrap(entries.bytes(), entries.firstOffset(), entries.firstLength()));
                 }
             }
             entries.removeFirst();
