@@ -68,9 +68,9 @@
     <field name="envelope" id="1" type="Envelope"/>
     <field name="storeId" id="2" type="int64"/>
     <field name="term" id="5" type="int64" description="which term the sender is in"/>
-    <field name="knownBoot" id="6" type="int64" description="0, or the newest run of the receiver's store known here"/>
-    <field name="knownStore" id="7" type="int64" description="that store"/>
-    <field name="keptTerm" id="8" type="int64" description="the sender's store was in this term when it was opened"/>
+    <field name="knownBoot" id="6" type="int64" description="0, or the receiver's newest incarnation known here"/>
+    <field name="knownStore" id="7" type="int64" description="the storage id of that incarnation"/>
+    <field name="keptTerm" id="8" type="int64" description="the term that the sender recovered at its start"/>
     <field name="keptIndex" id="9" type="int64" description="its log ended here; greatest value: it does not count"/>
     <field name="answer" id="3" type="BooleanType" description="YES: no answer is expected"/>
     <field name="olderCopy" id="10" type="BooleanType" description="YES: the receiver kept less than it promised"/>
@@ -100,7 +100,7 @@
     <field name="preVote" id="5" type="BooleanType"/>
     <field name="handOver" id="6" type="BooleanType" sinceVersion="2" description="YES: the leader asked for it"/>
     <field name="admits" id="7" type="int64" sinceVersion="2"
-           description="0, or the receiver's store, if the sender's newest configuration has it for a voter's"/>
+           description="0, or the receiver's storage id, if the sender's newest membership lists it as a voter's"/>
   </sbe:message>
 
   <sbe:message name="Vote" id="3" description="Figure 2, RequestVote RPC, results">

@@ -1,6 +1,6 @@
 package io.balsa.raft.core;
 
-/** Says whether this server belongs to the group, or wants to; and learns from greetings what its peers say of that. */
+/** Tells whether this server belongs to the group or asks to, and takes what handshakes say of that. */
 public final class Belonging {
     private final RaftState state;
     private final Rows rows;
@@ -23,7 +23,7 @@ public final class Belonging {
         return rights.asksToJoin();
     }
 
-    /** Whether it was rebuilt in another directory than the group knows, and lacks nothing else to be a voter again. */
+    /** Whether this server was rebuilt and could vote, except that the group lists another storage id for it. */
     public boolean asksToBeNamed() {
         return rights.asksToBeNamed();
     }
@@ -38,7 +38,7 @@ public final class Belonging {
         return !election.leaderIsAliveNow();
     }
 
-    /** A member says that a committed configuration which this server lacks has removed it: it disturbs nobody more. */
+    /** Stops campaigning: a member reports a committed removal of this server that its log lacks. */
     public void onRemoved() {
         group.onRemoved();
     }
@@ -58,22 +58,22 @@ public final class Belonging {
         return group.isOut();
     }
 
-    /** Whether a configuration of this log has named this directory. */
+    /** Whether a configuration of this log has listed this server's storage id. */
     public boolean wasNamed() {
         return group.wasNamed();
     }
 
-    /** Whether the entry that puts this directory in the place of another one may still be truncated. */
+    /** Whether the entry by which this directory replaces another may still be truncated. */
     public boolean isNamingOpen() {
         return group.isNamingOpen();
     }
 
-    /** Whether the storage must say that this entry is committed, since a crash takes the commit index. */
+    /** Whether the storage must record that this directory's naming is committed: a crash loses the commit index. */
     public boolean isNamingToBeKept() {
         return group.isNamingToBeKept();
     }
 
-    /** Learns whether the storage says so. */
+    /** Learns whether the storage records that this directory's naming is committed. */
     public void onNamingKept(boolean isKept) {
         group.onNamingKept(isKept);
     }
@@ -83,23 +83,23 @@ public final class Belonging {
         group.onFoundedAlone();
     }
 
-    /** Whether a directory of another server has belonged to this founding, or a compaction may hide that. */
+    /** Whether this founding has listed another server's storage id, or a compaction may hide that. */
     public boolean mayHaveGrown() {
         return group.mayHaveGrown();
     }
 
-    /** Whether the log gives this server's id to another directory, and has never named this one. */
+    /** Whether the log lists another storage id for this server, and has never listed its own. */
     public boolean awaitsNaming() {
         return group.awaitsNaming();
     }
 
-    /** Whether a member has said so since a leader called this server. */
+    /** Whether a member has reported this server's removal since a leader last replicated to it. */
     public boolean wasRemoved() {
         return group.wasRemoved();
     }
 
     /**
-     * A peer says which directory it has.
+     * Takes the storage id in a peer's handshake.
      *
      * @param storeId 0 unless it is a newcomer's, which has promised nothing
      */
@@ -110,13 +110,13 @@ public final class Belonging {
         }
     }
 
-    /** The peer in this row of {@link Rows} greets from another directory than before. */
+    /** Learns that the peer in this row of {@link Rows} has another storage id than before. */
     public void onOtherDirectory(int row) {
         leadership.onOtherDirectory(row);
     }
 
     /**
-     * A member's configuration has these for voters; to be told before {@link RaftCore#onMember}.
+     * Takes the voters of a member's configuration. Call it before {@link RaftCore#onMember}.
      *
      * @param voterRows    those that have rows here
      * @param andStrangers whether there are others

@@ -3,9 +3,9 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Whether a follower keeps pace with the leader. It catches up in rounds, each of which lasts until it holds what the
- * log held when the round began. It is close if the last one was shorter than an election timeout, and ended at most
- * one ago (thesis §4.2.1): whatever depends on it then waits no longer than that.
+ * Decides whether a follower keeps pace with the leader. It catches up in rounds, each of which lasts until it holds
+ * what the log held when the round began. It is close if the last one was shorter than an election timeout, and ended
+ * at most one ago (thesis §4.2.1): whatever depends on it then waits no longer than that.
  */
 final class CatchUp implements Rows.Table {
     private final LogTerms log;
@@ -37,7 +37,7 @@ final class CatchUp implements Rows.Table {
         Arrays.fill(closeNs, Long.MIN_VALUE);
     }
 
-    /** Looks at this follower. To be called in every cycle while somebody waits for it. */
+    /** Measures this follower's progress. Called in every cycle while a change or a hand-over waits for it. */
     void follow(int row, long nowNs) {
         final boolean hasEnded = peers.matchIndex[row] >= goalIndex[row] && peers.heardNs[row] > roundNs[row];
         if (hasEnded && nowNs - roundNs[row] < timeoutNs) {

@@ -17,10 +17,10 @@ public interface Configuration {
     /** Returns the servers that are in none of these: they hold the log and do not count. */
     int[] learners();
 
-    /** Whether this server's directory, by which a wiped one is told apart, is known. Only then it may come to vote. */
+    /** Whether this server's storage id is listed, which tells it from a wiped one. Only then may it become a voter. */
     boolean knowsStoreOf(int server);
 
-    /** Whether what is promised from this directory counts for the server; any does that is not known. */
+    /** Whether votes and acknowledgements with this storage id count for the server; any does if none is listed. */
     boolean isStoreOf(int server, long storeId);
 
     /** Returns for how long a server that has heard its leader helps to elect no other; 0 without leases. */

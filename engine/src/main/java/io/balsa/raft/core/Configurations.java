@@ -52,7 +52,7 @@ public final class Configurations {
         return entries.get(Math.max(placeOf(commitIndex), entries.size() - 2)).index;
     }
 
-    /** Whether some of these names this directory as that server's. */
+    /** Whether any configuration lists this storage id for that server. */
     public boolean nameStore(int server, long storeId) {
         for (final At entry : entries) {
             if (entry.configuration.knowsStoreOf(server) && entry.configuration.isStoreOf(server, storeId)) {
@@ -62,7 +62,7 @@ public final class Configurations {
         return false;
     }
 
-    /** Whether some of these names a directory of any other server: the founding has grown beyond this one. */
+    /** Whether any configuration lists a storage id for another server, so that the founding has grown. */
     boolean nameStoreBeside(int server) {
         for (final At entry : entries) {
             if (namesStoreBeside(entry.configuration, server)) {
@@ -83,7 +83,7 @@ public final class Configurations {
         return false;
     }
 
-    /** Whether these are all that there have been: only that of a founding or a restore names no directory. */
+    /** Whether the first configuration is still here: only that of a founding or a restore lists no storage id. */
     boolean beginWithFounders() {
         return !namesStoreBeside(entries.getFirst().configuration, RaftState.NOBODY);
     }
@@ -96,7 +96,7 @@ public final class Configurations {
         return i;
     }
 
-    /** Whether some of these names this server. */
+    /** Whether any configuration lists this server. */
     public boolean name(int server) {
         for (int i = 0; i < entries.size(); i++) { // an iterator would be garbage in every heartbeat interval
             if (names(entries.get(i).configuration, server)) {

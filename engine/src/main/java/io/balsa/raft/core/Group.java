@@ -1,8 +1,8 @@
 package io.balsa.raft.core;
 
 /**
- * Who belongs to the group: the newest configuration of this log counts from when it is appended (thesis §4.1). Each
- * change gives rows to the servers that it names, tells {@link Electorate} who decides, and the shell of it.
+ * Tracks who belongs to the group. The newest configuration of the log counts once it is appended (thesis §4.1). Each
+ * change gives rows to the new servers, and is passed on to {@link Electorate} and {@link Effects}.
  */
 final class Group {
     private final RaftState state;
@@ -24,7 +24,7 @@ final class Group {
     private final long storeId;
     /** Whether a configuration of this log has named this directory. */
     private boolean wasNamed;
-    /** Whether the storage says that its naming is committed. That ends when the id goes to another directory. */
+    /** Whether the storage records that this directory's naming is committed. That ends when it is replaced. */
     private boolean isNamingKept;
     /** What the newest one says of this server's id. */
     private boolean lacksSelf;
@@ -43,7 +43,7 @@ final class Group {
         rows.register(row -> memberRows &= ~(1L << row));
         rows.register(row -> preferredRows &= ~(1L << row));
         count();
-        promise.make(leaseNs); // the run before this one may have promised just now
+        promise.make(leaseNs); // the former incarnation may have promised just now
     }
 
     /** This entry of the log says who belongs to the group from here on. */
@@ -66,7 +66,7 @@ final class Group {
         configurations.compactTo(baseIndex);
     }
 
-    /** A snapshot stands for the whole log, and says this. */
+    /** Replaces all configurations by that of a snapshot which covers the whole log. */
     void resetTo(long index, Configuration configuration) {
         // Under any other index, another leader may have written another one.
         final boolean isThatOfTheFounders = index == 0 && configurations.newestIndex() == 0;
@@ -143,12 +143,12 @@ final class Group {
         return preferredRows;
     }
 
-    /** Whether the newest configuration calls for no other one. */
+    /** Returns whether the newest configuration is the last step of its change. */
     boolean isSettled() {
         return settled;
     }
 
-    /** Whether the newest configuration can go no more. */
+    /** Returns whether the newest configuration is committed. */
     boolean isCommitted() {
         return configurations.newestIndex() <= state.commitIndex;
     }
@@ -182,7 +182,7 @@ final class Group {
             || Configurations.contains(configuration.outgoing(), server);
     }
 
-    /** A member says that a configuration which is committed, and has not come here, has removed this server. */
+    /** Takes a member's notice that a committed configuration, which this log lacks, has removed this server. */
     void onRemoved() {
         removed = true;
     }
@@ -191,7 +191,7 @@ final class Group {
         return removed;
     }
 
-    /** The group was there before this directory founded it. Nothing takes that back: the logs share no history. */
+    /** Notes that this directory founded a group that already existed. That is final: the logs share no history. */
     void onSecondFounding() {
         secondFounding = true;
         removed = true;
@@ -205,7 +205,7 @@ final class Group {
         return wasNamed;
     }
 
-    /** Whether the entry that puts this directory in the place of another one may still be truncated. */
+    /** Returns whether the naming by which this directory replaces another may still be truncated. */
     boolean isNamingOpen() {
         return !isNamingKept && isNamingOpenAt(state.commitIndex);
     }
@@ -215,7 +215,7 @@ final class Group {
             && !configurations.at(configurations.committedIndex(commitIndex)).isStoreOf(state.selfId, storeId);
     }
 
-    /** Whether the storage must say that this entry is committed, since a crash takes the commit index. */
+    /** Returns whether the storage must record that the naming is committed, since a crash loses the commit index. */
     boolean isNamingToBeKept() {
         return isNamingKept || (isNamingOpenAt(0) && !isNamingOpenAt(state.commitIndex));
     }
@@ -228,36 +228,36 @@ final class Group {
         foundedAlone = true;
     }
 
-    /** Whether a directory of another server has belonged to this founding, or a compaction may hide that. */
+    /** Returns whether this founding has listed another server's storage id, or a compaction may hide that. */
     boolean mayHaveGrown() {
         return configurations.nameStoreBeside(state.selfId) || !(foundedAlone || configurations.beginWithFounders());
     }
 
-    /** Whether the log gives this server's id to another directory, and has never named this one. */
+    /** Returns whether the log lists another storage id for this server, and has never listed its own. */
     boolean awaitsNaming() {
         return namesAnother && !wasNamed;
     }
 
     /**
-     * Whether this directory is out, by a member's word or by its own log. A new directory passes configurations from
-     * before its time while it catches up; they prove nothing.
+     * Returns whether this directory is out, by a member's notice or by its own log. A new directory replays older
+     * configurations while it catches up; they prove nothing.
      */
     boolean isOut() {
         return removed || (isCommitted()
             && (lacksSelf ? wasNamed || state.voter : namesAnother && wasNamed && state.voter));
     }
 
-    /** A leader calls this server: it is sent whatever it lacks. */
+    /** Withdraws a notice of removal, since a leader replicates to this server. */
     void onCalled() {
         removed = secondFounding;
     }
 
-    /** Whether what is promised from this directory counts for this server. */
+    /** Returns whether votes and acknowledgements with this storage id count for this server. */
     boolean isOwnStore(long storeId) {
         return newest().isStoreOf(state.selfId, storeId);
     }
 
-    /** Whether the newest configuration says which directory this server's is. */
+    /** Returns whether the newest configuration lists a storage id for this server. */
     boolean knowsOwnStore() {
         return newest().knowsStoreOf(state.selfId);
     }

@@ -1,10 +1,10 @@
 package io.balsa.raft.core;
 
 /**
- * How a leader has another server take its place without a pause for anybody (thesis §3.10). Commands go on until that
- * one keeps pace and can serve at once. Then they are refused, for an election timeout at most, until it has the whole
- * log and this server has answered all that is in it; then it is told to campaign at once. If it does not win within
- * another timeout, this leader takes commands again. All of it ends with the leadership.
+ * Transfers leadership without a pause for callers (thesis §3.10). Commands go on until the successor keeps pace and
+ * can serve at once. Then they are refused, for an election timeout at most, until the successor has the whole log and
+ * this server has answered all of it. The successor is then told to campaign. If it fails to win within another
+ * timeout, this leader takes commands again. A hand-over ends with the leadership.
  */
 final class HandOver {
     private enum Step {

@@ -48,7 +48,7 @@ final class OwnDisk {
         leadsSinceNs = nowNs;
     }
 
-    /** Looks at how far the disk has come. Called in every cycle. */
+    /** Checks the disk's progress. Called in every cycle. */
     void poll(long nowNs) {
         if (!busy && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
             persistedIndex = log.persistedIndex();

@@ -1,8 +1,8 @@
 package io.balsa.raft.core;
 
 /**
- * Finds out, just before a leader changes who decides, whether the old and the new voters could commit that change. A
- * joint entry counts from when it is appended, so one that needs a dead server stops the group for good.
+ * Checks that both quorums are reachable before a membership change. A joint entry counts once it is appended, so one
+ * that needs a dead server stops the group for good.
  *
  * <p>A server is present if it has just echoed a round that began after the quorum probe did, holds the log as it was
  * then, and has room for more. What a new leader assumes of its peers is no evidence.

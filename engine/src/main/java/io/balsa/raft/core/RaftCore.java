@@ -37,7 +37,7 @@ public final class RaftCore {
     private final VotePromise promise;
     private final Readiness readiness;
 
-    /** As the other constructor, in a group whose members are those in the settings, for ever. */
+    /** Creates the core of a group whose members are those in the settings, for ever. */
     public RaftCore(Settings settings, long currentTerm, int votedFor, LogTerms log, long snapshotIndex,
                     Effects effects, RandomGenerator random, long nowNs) {
         this(settings, new Rows(settings.peerIds()), new Configurations(0, founders(settings)), currentTerm, votedFor,
@@ -174,7 +174,7 @@ public final class RaftCore {
         ownDisk.fill(full, nowNs);
     }
 
-    /** Whether a peer's does, as its newest answer says. */
+    /** Takes whether a peer's disk is full, as its newest answer says. */
     public void onPeerDiskFull(int from, boolean full) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -279,7 +279,7 @@ public final class RaftCore {
 
     // ---- RPCs (Figure 2) -------------------------------------------------------------------------------------------
 
-    /** As below, from a candidate that does not say which directories are those of voters. */
+    /** Handles a RequestVote RPC from a candidate that lists no storage ids. */
     public void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, long nowNs) {
         onRequestVote(from, term, lastLogIndex, lastLogTerm, preVote, false, false, nowNs);
     }
@@ -287,7 +287,7 @@ public final class RaftCore {
     /**
      * RequestVote RPC, and the question of thesis §9.6 whether one would be granted.
      *
-     * @param admitted whether the candidate's configuration names this very directory as that of a voter
+     * @param admitted whether the candidate's configuration lists this server's storage id as a voter's
      * @param handOver whether the leader has asked the candidate to take its place
      */
     public void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote,
@@ -340,8 +340,8 @@ public final class RaftCore {
     }
 
     /**
-     * In one history no leader follows the only voter without its vote, so this one leads another history. A founding
-     * that has never grown takes that for the earlier one.
+     * Returns whether this leader belongs to another founding: within one, no leader follows the sole voter without its
+     * vote. A founding that has never grown assumes that it is the later one.
      */
     private boolean isOfAnotherFounding(long leadersTerm) {
         final boolean isForeign = state.is(Role.LEADER) && leadersTerm >= state.currentTerm && electorate.others() == 0;
@@ -392,7 +392,7 @@ public final class RaftCore {
         return leads;
     }
 
-    /** As below, of a group whose members are fixed. */
+    /** Takes an installed snapshot in a group whose members are fixed. */
     public void onSnapshotInstalled(long lastIncludedIndex, long lastIncludedTerm) {
         onSnapshotInstalled(lastIncludedIndex, lastIncludedTerm, 0, founders);
     }
@@ -424,8 +424,8 @@ public final class RaftCore {
     }
 
     /**
-     * A peer has come back without all of what it promised: what it acknowledged counts for nothing, until it is a
-     * voter again by {@link Readmission}. No rejection tells so: one of the run that acknowledged may just be late.
+     * Discounts a peer that has lost promises, until {@link Readmission} makes it a voter again. A rejection cannot
+     * show the loss, since it may be a late one from the incarnation that acknowledged.
      *
      * @param lastLogIndex where its log ends now
      */
@@ -439,8 +439,8 @@ public final class RaftCore {
     }
 
     /**
-     * Looks at the term of an answer. That of a server which is no member changes nothing here: it may have been
-     * removed and not know it.
+     * Checks the term of an answer. That of a server which is no member changes nothing here: it may have been removed
+     * and not know it.
      *
      * @return the row of who sent it to the leader that this server still is; -1 if the answer is of no use
      */
@@ -457,19 +457,19 @@ public final class RaftCore {
         return row >= 0 && group.isMember(row);
     }
 
-    /** A member that has heard of this very run of this server says which term it is in. */
+    /** Takes the term of a member that knows this server's present incarnation. */
     public void onTermOf(int from, long term) {
         rights.onTermOf(from, term);
     }
 
-    /** The same member says where its log ends, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
+    /** Takes a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
     public void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         begin();
         rights.onMember(from, lastLogIndex, lastLogTerm, votes, recovers);
         end();
     }
 
-    /** Whether this member must still say something of that, for this server to be a voter again. */
+    /** Whether this server needs that member's handshake before it votes again. */
     public boolean awaitsWordOf(int member) {
         return rights.awaitsWordOf(member);
     }
@@ -491,12 +491,12 @@ public final class RaftCore {
         invariants.endInput();
     }
 
-    /** Where an operator asks this server for what only a leader does. */
+    /** Returns the part that takes membership changes and hand-overs. */
     public Administration administration() {
         return administration;
     }
 
-    /** Whether this server belongs to the group, and where it learns so from greetings. */
+    /** Returns the part that tells whether this server belongs to the group, and takes the peers' handshakes. */
     public Belonging belonging() {
         return belonging;
     }

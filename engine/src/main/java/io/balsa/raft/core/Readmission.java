@@ -1,15 +1,14 @@
 package io.balsa.raft.core;
 
 /**
- * How a server that lost its log, or its vote as well, becomes a voter again. It may have acknowledged entries that it
- * no longer holds, and cast votes that it no longer remembers; counted too early, it would help to elect a leader that
- * lacks what was committed with its help, or vote twice in one term.
- * Where an entry counts before it is forced, every server that ends without a clean stop is such a one.
+ * Decides when a server that lost its log, or its vote too, is a voter again. It may have forgotten acknowledgements
+ * and votes. Counted too early, it could elect a leader that lacks committed entries, or vote twice in one term. If
+ * entries count before they are forced, this applies to every server that ends without a clean stop.
  *
- * <p>So until then it follows and counts for nothing. What it may have acknowledged lies no further than the leader's
- * log reaches when the leader learns of the loss, in a term that is no older than any the others are in: once a
- * majority without this server holds all of that, and this server too, nothing can be missing. Which terms it may have
- * voted in the others know, since whoever it voted for was in that term: it never votes in any of them again.
+ * <p>Until then it follows without counting. Its acknowledgements end at or before the leader's last entry at the time
+ * the leader learns of the loss, if the leader's term is at least that of all others. It is safe once both it and a
+ * majority without it hold that entry. Each candidate that it voted for has reached the term of that vote, so the
+ * others' terms bound its votes: it never votes in those terms again.
  */
 final class Readmission implements Rows.Table {
     private final RaftState state;
@@ -37,7 +36,7 @@ final class Readmission implements Rows.Table {
         termOf[row] = 0;
     }
 
-    /** A member that knows of this very run is in this term. */
+    /** Takes the term of a member that knows this server's present incarnation. */
     void onTerm(int row, long term) {
         heardRows |= 1L << row;
         termOf[row] = Math.max(termOf[row], term);
@@ -64,7 +63,7 @@ final class Readmission implements Rows.Table {
             && (!forgotVotes || (unheardRows() == 0 && state.currentTerm >= highestTerm(electorate.others())));
     }
 
-    /** As {@link #isDue}, for a directory that takes itself for a voter's while the group knows another one. */
+    /** As {@link #isDue}, for a voter whose storage id differs from the listed one. */
     boolean isDueToReplace(long confirmedIndex, long heldIndex) {
         return heldIndex >= confirmedIndex && unheardRows() == 0
             && state.currentTerm >= highestTerm(electorate.others());
@@ -83,14 +82,14 @@ final class Readmission implements Rows.Table {
         return electorate.others() & ~heardRows;
     }
 
-    /** It is a voter from here on. In this term it may have voted before: it takes its vote as spent. */
+    /** Makes this server a voter. It may have voted in this term before, so that vote counts as spent. */
     void complete() {
         pending = false;
         vote();
     }
 
     /**
-     * It votes from here on, and its disk does not say so yet, see {@link UnsafeRecovery}: all others were heard.
+     * Makes this server a voter in memory only, once {@link UnsafeRecovery} has heard all others.
      *
      * @return whether term and vote may have changed: it enters the latest term in which it may have voted
      */

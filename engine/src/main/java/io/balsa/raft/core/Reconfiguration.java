@@ -3,9 +3,9 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * How a leader changes who decides (thesis §4), always by way of a joint phase, in which the old voters and the new
- * ones must agree, and one entry after the other. What is still to do stands in the newest configuration, so the next
- * leader goes on with it.
+ * Changes the set of voters, as leader (thesis §4). Every change passes a joint phase, in which the old and the new
+ * voters must agree, and appends one entry at a time. The newest configuration holds the remaining steps, so the next
+ * leader continues them.
  *
  * <pre>
  *  learning   newcomers are sent the log and do not count             until they are close
@@ -13,8 +13,8 @@ import java.util.Arrays;
  *  settled    the new voters decide, the others are told and go
  * </pre>
  *
- * {@link CatchUp} says who is close. One that lost what it promised earlier is not, however quick it is: it could not
- * vote. {@link QuorumProbe} says whether both majorities are there.
+ * {@link CatchUp} says who is close. A server that lost its promises is never close, since it could not vote.
+ * {@link QuorumProbe} says whether both majorities are there.
  */
 final class Reconfiguration implements Rows.Table {
     private final RaftState state;
@@ -29,7 +29,7 @@ final class Reconfiguration implements Rows.Table {
     private final Effects effects;
     private final long timeoutNs;
 
-    /** The directory of a newcomer, which has promised nothing; else 0. */
+    /** The storage id of a newcomer, which has promised nothing; else 0. */
     private final long[] newStore = new long[Rows.MAX];
     /** A removed server that echoes a later round than this one has been told that it is removed. */
     private final long[] toldAfterRound = new long[Rows.MAX];
@@ -58,12 +58,12 @@ final class Reconfiguration implements Rows.Table {
         toldAfterRound[row] = Long.MAX_VALUE;
     }
 
-    /** This peer says which directory it has, if it is that of a newcomer; else 0. */
+    /** Takes this peer's storage id if it is a newcomer; else 0. */
     void onNewcomer(int row, long storeId) {
         newStore[row] = storeId;
     }
 
-    /** Another directory has this row now. A farewell is not for it: its log may be of another founding. */
+    /** Stops telling this peer of its removal: it now has other storage, whose log may be of another founding. */
     void onOtherDirectory(int row) {
         if (!group.isMember(row)) {
             stopTelling(row);

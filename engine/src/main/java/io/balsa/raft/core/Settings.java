@@ -18,7 +18,7 @@ package io.balsa.raft.core;
  * @param forgotVotes       whether it lost its vote as well
  * @param unsafeRecovery    whether it may become one by {@link UnsafeRecovery}, if it is none
  * @param joining           whether it is none because its directory is a newcomer's, which has promised nothing
- * @param storeId           names this server's directory, see {@link Configuration#isStoreOf}
+ * @param storeId           this server's storage id, see {@link Configuration#isStoreOf}
  */
 @SuppressWarnings("ArrayRecordComponent") // rows are addressed by it in every cycle; nobody compares settings
 public record Settings(int selfId, int[] peerIds, long electionTimeoutNs, long heartbeatNs, long resendNs,

@@ -1,23 +1,22 @@
 package io.balsa.raft.core;
 
 /**
- * How a group goes on in which so many servers lost what they may have acknowledged that no majority is left to confirm
- * it: where an entry counts before it is forced, a power cut does that. Nobody can tell any more what was committed, so
- * an operator must ask for it, on each such server, and may lose by it what no disk kept.
+ * Restarts a group in which too many servers lost their promises for {@link Readmission} to find a majority. A power
+ * cut does that if entries count before they are forced. The commit index is then unknown, so an operator must ask for
+ * the recovery on each such server, and accepts the loss of entries that no disk kept.
  *
- * <p>Nothing is lost that some disk did keep. A log on a disk is what its server's log once was, so by Leader
- * Completeness (§5.4.3) the most up-to-date of all holds every entry that was committed and that any of them holds,
- * and every entry that a snapshot stands for. So a server waits until all others have said how up-to-date their logs
- * are, those among them that only some other one's configuration names: it may have joined later and hold the most. It
- * votes from then on, but only for a log that covers the best of them, and it campaigns only with such a one. It is
- * durably a voter again once its own log covers that: then the check of §5.4.1 says the same.
+ * <p>Every committed entry that some disk kept survives. A recovered log is an earlier state of its server's log, so by
+ * Leader Completeness (§5.4.3) the most up-to-date one holds all such entries, also those in snapshots. A server
+ * therefore waits for the last entry of all others, including voters that only another member's configuration lists:
+ * they may have joined later and hold the most. It then votes and campaigns only for logs that cover the best one. It
+ * is durably a voter once its own log does, since the check of §5.4.1 then has the same effect.
  */
 final class UnsafeRecovery implements Rows.Table {
     private final Electorate electorate;
     private final boolean asked;
     private long votingRows;
     private long recoveringRows;
-    /** Whom some member's configuration has for a voter; it may be newer than the one here. */
+    /** The voters of the members' configurations, which may be newer than the one here. */
     private long namedRows;
     /** The members whose configurations have some voter that is not known here. */
     private long namingStrangersRows;
@@ -44,7 +43,7 @@ final class UnsafeRecovery implements Rows.Table {
         lastTerm[row] = 0;
     }
 
-    /** A member that knows of this very run says where its log ends, whether it votes, and whether it was asked. */
+    /** Takes a member's last entry, whether it votes, and whether it is in an unsafe recovery. */
     void onMember(int row, long itsLastIndex, long itsLastTerm, boolean itVotes, boolean itRecovers) {
         lastIndex[row] = itsLastIndex;
         lastTerm[row] = itsLastTerm;
@@ -53,13 +52,13 @@ final class UnsafeRecovery implements Rows.Table {
         recoveringRows = itRecovers ? recoveringRows | bit : recoveringRows & ~bit;
     }
 
-    /** A member's configuration has these for voters, and maybe others that are not known here. */
+    /** Takes the voters of a member's configuration, and whether it has others that lack a row here. */
     void onVoters(int row, long voterRows, boolean andStrangers) {
         namedRows |= voterRows;
         namingStrangersRows = andStrangers ? namingStrangersRows | 1L << row : namingStrangersRows & ~(1L << row);
     }
 
-    /** Whether this member must still say so. */
+    /** Returns whether that member's handshake is still missing. */
     boolean awaits(int row) {
         return asked && !open && (silentRows() & 1L << row) != 0;
     }
@@ -74,7 +73,7 @@ final class UnsafeRecovery implements Rows.Table {
         return asked && !open && silentRows() == 0 && namingStrangersRows == 0 && !electorate.isMajority(votingRows);
     }
 
-    /** This server votes from here on, for what covers its own log and all that it heard of. */
+    /** Starts to vote, for logs that cover both its own and all reported ones. */
     void begin(long ownLastIndex, long ownLastTerm) {
         open = true;
         bestIndex = ownLastIndex;
@@ -97,7 +96,7 @@ final class UnsafeRecovery implements Rows.Table {
         return open;
     }
 
-    /** Its disk says that it is a voter, and its log covers the best one. */
+    /** Ends the recovery: the disk records that this server is a voter, and its log covers the best one. */
     void close() {
         open = false;
         bestIndex = 0;

@@ -1,10 +1,11 @@
 package io.balsa.raft.core;
 
 /**
- * Whether this server has a vote, and how it comes by it. It has none after it lost what it promised, until
- * {@link Readmission} or {@link UnsafeRecovery} lets it. A newcomer has none before the group names its directory as
- * that of a voter: it has promised nothing then. It learns so from its own log, or from a candidate that asks for its
- * vote and may need it, to commit the very entry that says so.
+ * Decides whether this server may vote.
+ *
+ * <p>A server that lost its promises votes again after {@link Readmission} or {@link UnsafeRecovery}. A newcomer votes
+ * once a configuration lists its storage id as a voter's. It learns that from its own log, or from a candidate that may
+ * need its vote to commit that very entry.
  */
 final class VotingRights {
     private final RaftState state;
@@ -35,22 +36,22 @@ final class VotingRights {
     }
 
     /**
-     * Whether this server may vote for a candidate whose log ends so.
+     * Returns whether this server may vote for a candidate with this last entry.
      *
-     * @param admitted whether the candidate's configuration names this very directory as that of a voter
+     * @param admitted whether the candidate's configuration lists this storage id as a voter's
      */
     boolean mayVoteFor(long lastLogIndex, long lastLogTerm, boolean admitted) {
         return (state.voter || joining && admitted) && unsafeRecovery.admits(lastLogIndex, lastLogTerm);
     }
 
-    /** This newcomer votes from here on. */
+    /** Makes this newcomer a voter. */
     void join() {
         joining = false;
         state.voter = true;
         effects.promote(state.currentTerm, state.votedFor);
     }
 
-    /** Lets a newcomer vote that its own log names: in this term another one may have let it already. */
+    /** Makes a newcomer a voter once its own log lists it. Its vote in this term counts as spent. */
     private void joinIfNamed() {
         if (group.isVoter() && group.knowsOwnStore() && group.isOwnStore(storeId)) {
             if (state.votedFor == RaftState.NOBODY) {
@@ -60,19 +61,19 @@ final class VotingRights {
         }
     }
 
-    /** Whether it waits to be named for the first time. */
+    /** Returns whether this server is a newcomer that waits for its first naming. */
     boolean asksToJoin() {
         return joining;
     }
 
-    /** Whether it has all that a voter needs, but from another directory than the one that the group knows. */
+    /** Returns whether this server could vote, except that the configuration lists another storage id for it. */
     boolean asksToBeNamed() {
         return asksToBeNamed;
     }
 
     /**
-     * Whether this server, if it has a vote, may campaign with its log. Its own vote counts as any other: only from the
-     * directory that the configuration names.
+     * Returns whether this server, if it is a voter, may campaign with its log. Its own vote too counts only with the
+     * listed storage id.
      */
     boolean mayCampaign() {
         if (!recovers && !group.isOwnStore(storeId)) {
@@ -81,7 +82,7 @@ final class VotingRights {
         return unsafeRecovery.admits(log.lastIndex(), log.lastTerm());
     }
 
-    /** A member that has heard of this very run of this server says which term it is in. */
+    /** Takes the term of a member that knows this server's present incarnation. */
     void onTermOf(int from, long term) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -89,7 +90,7 @@ final class VotingRights {
         }
     }
 
-    /** The same member says where its log ends, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
+    /** Takes a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
     void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -98,7 +99,7 @@ final class VotingRights {
         }
     }
 
-    /** The same member's configuration has these for voters, and maybe others that have no rows here. */
+    /** Takes the voters of a member's configuration, and whether it has others that lack a row here. */
     void onVoters(int from, long voterRows, boolean andStrangers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -106,7 +107,7 @@ final class VotingRights {
         }
     }
 
-    /** Whether this member must still say something of that, for this server to be a voter again. */
+    /** Returns whether this server needs that member's handshake before it votes again. */
     boolean awaitsWordOf(int member) {
         if (!readmission.isPending()) {
             return false;
@@ -124,7 +125,7 @@ final class VotingRights {
         }
     }
 
-    /** Called in every cycle: looks whether this server may have become a voter. */
+    /** Checks whether this server has become a voter. Called in every cycle. */
     void poll() {
         if (joining) {
             joinIfNamed();
@@ -145,7 +146,7 @@ final class VotingRights {
     }
 
     /**
-     * The leader of the current term says how far this server must have come to be a voter again.
+     * Takes the index that this server must hold to vote again, from the current leader.
      *
      * @param heldIndex up to where it durably holds the leader's log
      */
@@ -164,8 +165,8 @@ final class VotingRights {
     }
 
     /**
-     * Asks that this directory count in place of the one that the group knows. The entry that named it was truncated,
-     * or it was made empty as a voter's; the other one may have voted in this term. A replaced directory never asks.
+     * Asks to be named in place of the listed directory. Its own naming was truncated, or it was formatted as a
+     * voter's; the listed one may have voted in this term. A replaced directory never asks.
      */
     private void askToBeNamed() {
         if (state.votedFor == RaftState.NOBODY) {

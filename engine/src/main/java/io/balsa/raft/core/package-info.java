@@ -14,10 +14,10 @@
  *   what a majority is              Electorate                 which row a peer has         Rows
  *   who belongs to the group        Group, Configurations      changing that, thesis §4     Reconfiguration
  *   another leader at once, §3.10   HandOver                   who keeps pace               CatchUp
- *   whether this server may vote    VotingRights                  a full disk, a stuck disk    OwnDisk
+ *   whether this server may vote    VotingRights               a full disk, a stuck disk    OwnDisk
  *   after a loss, until it votes    Readmission                ... where too many lost it   UnsafeRecovery
  *   reads without a round, §6.4.1   Lease, VotePromise         who should lead              Priorities, Readiness
- *   what always holds               Invariants
+ *   what always holds               Invariants                 both quorums are reachable   QuorumProbe
  * </pre>
  *
  * <p>Three decisions keep it small. It sees indexes and terms, never commands: {@code LogTerms} describes millions of

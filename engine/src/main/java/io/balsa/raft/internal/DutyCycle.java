@@ -164,7 +164,7 @@ public final class DutyCycle {
         return forces;
     }
 
-    /** The log of a second founding holds no evidence against it, so the storage must. */
+    /** Stores that this directory founded a group that already existed. Its log cannot show that, so a file does. */
     private void markSecondFounding() {
         if (!isSecondFoundingMarked && core.belonging().isSecondFounding()) {
             isSecondFoundingMarked = true;
@@ -174,7 +174,10 @@ public final class DutyCycle {
         }
     }
 
-    /** Without this mark, a directory that crashes and is replaced could take its committed naming for a lost one. */
+    /**
+     * Stores that the naming of this directory is committed. A crash loses the commit index, so without the mark a
+     * replaced directory could think that the entry with its storage id was truncated.
+     */
     private void keepNaming() {
         final boolean isToBeKept = core.belonging().isNamingToBeKept();
         if (isToBeKept != isNamingKept) {

@@ -52,8 +52,9 @@ import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes frames into inputs of the core. A frame that does not fit (another cluster, another node, a former run of
- * either side, an unknown layout, a length or value out of range) is dropped and counted before the core sees it.
+ * Decodes frames into inputs of the core. A frame that does not fit (another group, another member, a former
+ * incarnation of either side, an unknown layout, a length or value out of range) is dropped and counted before the core
+ * sees it.
  */
 public final class Inbox implements Transport.FrameHandler {
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
@@ -181,7 +182,7 @@ public final class Inbox implements Transport.FrameHandler {
             leadership.onHandshake();
         } else if (handshakes.fence().fences(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
-            sendHandshake(); // so that a peer that restarted, or took us for our former run, learns better
+            sendHandshake(); // one side has restarted, and the other must learn its incarnation
         } else if (!wrapAndCheck(buffer, offset)) {
             dropped++;
         } else if (leadsWithoutRight(handshakes.fence())) {
@@ -189,14 +190,14 @@ public final class Inbox implements Transport.FrameHandler {
             if (handshakes.fence().isRivalFounder(row)) {
                 trouble.onRivalFounder(envelope.from(), nowNs);
             }
-            sendHandshake(); // which tells it, or brings a newer claim
+            sendHandshake(); // tells the peer that it is out, or fetches a newer claim
         } else {
             links.heard(row, nowNs);
             dispatch(buffer, offset, offset + length);
         }
     }
 
-    /** Whether this frame is a candidate's or a leader's, and its sender may be neither. */
+    /** Returns whether this frame is a candidate's or a leader's, from a peer that may be neither. */
     private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> fence.mayNotLead(row) && !fence.mayProveAnotherFounding(row);

@@ -9,8 +9,8 @@ import org.agrona.LangUtil;
 
 /**
  * Lets the loop force a short batch itself while it has nothing else to do, which saves waking the log thread and being
- * woken by it. The thread that watches takes the loop from a force that stalls, as from a slow call of the state
- * machine. Belongs to the loop, except for {@link #underWay} and {@link #take}.
+ * woken by it. The watcher takes the loop from a force that stalls, as from a slow call of the state machine. Belongs
+ * to the loop, except for {@link #underWay} and {@link #take}.
  */
 final class LoopForces {
     /** In place of the number of a force. */
@@ -104,7 +104,7 @@ final class LoopForces {
         if (clock.getAsLong() - plannedNs > LONGEST_DELAY_NS) {
             overlapsLeft = BATCHES_OF_OVERLAP;
         }
-        loopOwner.beginBatch(); // keeps the thread that watches up
+        loopOwner.beginBatch(); // keeps the watcher awake
         try {
             log.forceBatch(begin);
         } catch (Throwable e) {

@@ -99,7 +99,7 @@ final class NodeEffects implements Effects, Rows.Table {
     public void promote(long currentTerm, int votedFor) {
         votes.promote(currentTerm, votedFor);
         outbox.votes(true);
-        links.repeatHandshake(); // it wants nothing more
+        links.repeatHandshake(); // withdraws the request to join or to be named
     }
 
     @Override

@@ -198,9 +198,9 @@ public final class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Takes the loop from a call of the state machine that has lasted for half a heartbeat interval: a leader that
-     * waited for it would be silent and soon deposed, a follower would neither vote nor acknowledge. Looks twice as
-     * often, so that the silence ends before a heartbeat is missed. One look proves nothing: the whole process may
-     * have been paused since the last.
+     * waited for it would be silent and soon deposed, a follower would neither vote nor acknowledge. Polls twice as
+     * often, so that the silence ends before a heartbeat is missed. One poll proves nothing: the whole process may have
+     * been paused since the last.
      *
      * @return whether the calling thread is the loop now; false: the node has ended
      */
@@ -280,7 +280,7 @@ public final class NodeRunner<R extends @Nullable Object> {
                     statusAnswered = asked;
                 }
                 if (parts.applier.heldUpAt() != 0) {
-                    warnings.logNews(); // the thread that watches is in that call
+                    warnings.logNews(); // the watcher is in that call
                 }
                 if (cycle.forces().isPlanned()) {
                     if (!cycle.forces().force()) {

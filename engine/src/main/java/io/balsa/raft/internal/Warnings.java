@@ -146,12 +146,12 @@ final class Warnings {
     }
 
     /**
-     * Logs a completion that blocks. Each look finds the loop in one: it is the same, or they leave time for nothing
-     * else. The watching thread only.
+     * Logs a completion that blocks. Each poll finds the loop in one: it is the same, or they leave time for nothing
+     * else. The watcher only.
      */
     void pollCompletions(boolean inOne, NodeThread loop) {
         final long nowNs = System.nanoTime();
-        // A long gap between two looks is a pause of the whole process.
+        // A long gap between two polls is a pause of the whole process.
         inCompletionNs += Math.min(nowNs - polledNs, LONG_COMPLETION_NS / 4);
         polledNs = nowNs;
         if (!inOne) {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a server says of its place in the group, and what it learns of that from greetings. */
+/** What a server says of its place in the group, and what it learns of that from handshakes. */
 class BelongingTest {
     private static final long TERM = 2;
     private static final long OTHER_STORE = 77;
@@ -161,14 +161,14 @@ class BelongingTest {
     }
 
     @Test
-    @DisplayName("the greeting of a newcomer that has no row changes nothing")
+    @DisplayName("the handshake of a newcomer that has no row changes nothing")
     void aNewcomerWithoutARowIsIgnored() {
         leader().forgets().hears(new Message.Handshake(9, true)).saysNothing().hasRole(Role.LEADER);
     }
 
     @Test
-    @DisplayName("a removed server is sent no more once it greets from another directory; a member still is")
-    void aFarewellIsNotForAnotherDirectory() {
+    @DisplayName("a removed server is sent no more once it has another storage id; a member still is")
+    void aRemovalNoticeIsNotForAnotherDirectory() {
         final Server s1 = leader().changesTo(1, 2).persists().hears(ack(2, 2), ack(3, 2)).persists();
         s1.hears(ack(2, 3), ack(3, 3)).committed(3).forgets();
         s1.waits(HEARTBEAT_MS).saysAmongOthers("to 3: append, term 2, prev 3/2, commit 3 []").forgets();

@@ -102,7 +102,7 @@ class LeaderReplicationProgressTest {
     }
 
     @Test
-    @DisplayName("the leader wakes when its patience with a silent follower ends, if that is before the empty message")
+    @DisplayName("the leader wakes when the silence of a follower times out, if that is before the empty message")
     void theLeaderWakesWhenASilenceTimesOut() {
         assertRests(5, streaming().proposes(1).waits(SILENCE_LIMIT_MS - 5));
     }

@@ -92,7 +92,7 @@ sealed interface Message {
         }
     }
 
-    /** A greeting, as far as it matters to the core: whether the sender's directory is that of a newcomer. */
+    /** A handshake, as far as it matters to the core: whether the sender's directory is that of a newcomer. */
     record Handshake(int from, boolean isNew) implements Message {
         @Override
         public void reach(Server server) {
@@ -101,7 +101,7 @@ sealed interface Message {
 
         @Override
         public String toString() {
-            return isNew ? "greeting of a newcomer" : "greeting";
+            return isNew ? "handshake of a newcomer" : "handshake";
         }
     }
 

@@ -191,7 +191,7 @@ class PacingTest {
     }
 
     @Test
-    @DisplayName("the empty message and the patience with silence allow for the round trip")
+    @DisplayName("the empty message and the timeout of silence allow for the round trip")
     void timersAllowForTheRoundTrip() {
         final Server s1 = leaderOfTwo().proposes(1).forgets();
         s1.core().onRoundTrip(SECOND, 20_000_000);

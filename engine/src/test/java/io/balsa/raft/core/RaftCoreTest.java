@@ -212,7 +212,7 @@ class RaftCoreTest {
     }
 
     @Test
-    @DisplayName("a call to campaign is followed only with a vote, a seat, and the very log of the leader")
+    @DisplayName("a call to campaign is followed only with a vote, as a listed voter, and the very log of the leader")
     void whoFollowsACallToCampaign() {
         final Message call = new Message.TimeoutNow(1, 2, 1, 1);
         following(server(2)).hears(call).hasRole(Role.CANDIDATE);
@@ -299,7 +299,7 @@ class RaftCoreTest {
 
     @Test
     @DisplayName("having a vote and being named as a voter are two things")
-    void aVoteAndASeatAreTwoThings() {
+    void theRightToVoteAndBeingListedAreTwoThings() {
         final RaftCore rebuilt = server(2).beingRebuilt(false).core();
         assertFalse(rebuilt.isVoter());
         assertTrue(rebuilt.isNamedVoter());

@@ -172,7 +172,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("a removed server is sent the log while its removal is not committed")
-    void aFarewellWaitsForTheCommit() {
+    void aRemovalNoticeWaitsForTheCommit() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         assertTrue(leader.beats(3, 4).replicatesTo(4));
         assertFalse(leader.beats(2, 2, 4).replicatesTo(4));
@@ -180,7 +180,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("a removed server is sent the log while it lacks the entry that removes it")
-    void aFarewellWaitsForTheEntry() {
+    void aRemovalNoticeWaitsForTheEntry() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         for (int beat = 0; beat < 3; beat++) {
             assertTrue(leader.beats(1, 2, 3).hearsUpTo(4, 1, true).waits(0).replicatesTo(4));
@@ -190,7 +190,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("only the echo of a round that began after the commit shows that a removed server knows of it")
-    void aFarewellEndsWithALaterRound() {
+    void aRemovalNoticeEndsWithALaterRound() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         assertTrue(leader.beats(1, 2, 4).replicatesTo(4));
         assertFalse(leader.beats(1, 2, 4).replicatesTo(4));
@@ -198,15 +198,15 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("a removed server is given up when it has been silent for an election timeout")
-    void aFarewellEndsAfterATimeoutOfSilence() {
+    void aRemovalNoticeEndsAfterATimeoutOfSilence() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         assertTrue(leader.waits(TIMEOUT_NS - 1).replicatesTo(4));
         assertFalse(leader.waits(1).replicatesTo(4));
     }
 
     @Test
-    @DisplayName("a farewell that an earlier term left unfinished does not shorten a later one")
-    void aFarewellEndsWithItsTerm() {
+    @DisplayName("a removal notice that an earlier term left unfinished does not shorten a later one")
+    void aRemovalNoticeEndsWithItsTerm() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
         assertFalse(leader.isElected().replicatesTo(4));
         assertEquals(4, leader.beats(1, 2).change(THREE.with(4)));
@@ -216,8 +216,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a server that is added again during its farewell is told of its next removal too")
-    void aFarewellEndsWhenTheServerIsAddedAgain() {
+    @DisplayName("a server that is added again during its removal notice is told of its next removal too")
+    void aRemovalNoticeEndsWhenTheServerIsAddedAgain() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
         assertEquals(3, leader.change(THREE.with(4)));
         assertEquals(4, leader.beats(2, 2, 4).change(THREE));
@@ -226,8 +226,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a farewell lasts until a configuration that was appended meanwhile is committed too")
-    void aFarewellWaitsForTheNewestConfiguration() {
+    @DisplayName("a removal notice lasts until a configuration that was appended meanwhile is committed too")
+    void aRemovalNoticeWaitsForTheNewestConfiguration() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
         assertEquals(3, leader.change(THREE.with(5)));
         assertTrue(leader.beats(1, 4).replicatesTo(4));
@@ -236,7 +236,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("another directory under a removed server's id is sent nothing; under a member's id it is")
-    void aFarewellIsNotForAnotherDirectory() {
+    void aRemovalNoticeIsNotForAnotherDirectory() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         leader.leadership.onOtherDirectory(leader.rows.rowOf(3));
         assertTrue(leader.replicatesTo(3));

@@ -267,7 +267,7 @@ final class AgentGroup {
         cycle();
     }
 
-    /** Lets it greet as a node that has nothing to say of itself. */
+    /** Lets it send handshakes without content. */
     static Outbox introduced(Outbox outbox) {
         return introduced(outbox, 0);
     }

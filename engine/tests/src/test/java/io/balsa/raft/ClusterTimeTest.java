@@ -96,9 +96,9 @@ class ClusterTimeTest {
     @ParameterizedTest(name = "seed {0}: {1}")
     @CsvSource({
         "1010699, the leader wakes in time for a timer",
-        "1030326, an old configuration replaces the addresses that two members had from greetings",
+        "1030326, an old configuration replaces the addresses that two members had from handshakes",
         "4000640, leader and follower look for each other at former addresses",
-        "4001559, a learner that has moved greets a former run of the leader",
+        "4001559, a learner that has moved addresses a former incarnation of the leader",
         "4003553, a rebuilt server hears the term of a removed one",
         "4005449, learners whose logs take little at once catch up in time"})
     void aSeedThatFoundAFaultHolds(long seed, String fault) {

@@ -152,7 +152,7 @@ class DoubtfulPeersTest {
 
     @ParameterizedTest(name = "{0}, it knew that its naming was committed: {1}")
     @CsvSource({"FORCED, true", "FORCED, false", "MEMORY_QUORUM, true"})
-    void aReplacedDirectoryThatCrashedLeavesTheSeatToItsSuccessorAfterACompaction(Durability mode, boolean knew) {
+    void aReplacedDirectoryThatCrashedLeavesTheIdToItsSuccessorAfterACompaction(Durability mode, boolean knew) {
         durability = mode;
         found();
         rebuild(3);
@@ -275,7 +275,7 @@ class DoubtfulPeersTest {
     }
 
     @Test
-    void theFarewellOfARemovedMemberIsNotForASecondFounding() {
+    void theRemovalNoticeOfAMemberIsNotForASecondFounding() {
         found();
         group.network.cut(1, 3);
         group.network.cut(2, 3);

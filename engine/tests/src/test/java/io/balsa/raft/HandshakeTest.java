@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two servers find out which run of each other they are talking to, whatever late greetings have told them. */
+/** Two servers find out which run of each other they are talking to, whatever late handshakes have told them. */
 class HandshakeTest {
     private static final long FORMER_RUN = 5;
     private static final long CYCLE_NS = 1_000_000;
@@ -40,7 +40,7 @@ class HandshakeTest {
             (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(id), 0);
     }
 
-    /** A greeting that a former run of {@code from} sent, on this store, arrives only now. */
+    /** A handshake that a former run of {@code from} sent, on this store, arrives only now. */
     private void arrivesLate(int from, int to, long store) {
         final RaftLog log = new RingLog(1, 1);
         final Links links = new Links(new Rows(to), FORMER_RUN, 1, 0);
@@ -87,7 +87,7 @@ class HandshakeTest {
     }
 
     @Test
-    @DisplayName("a peer is looked for again once it has not answered for two election timeouts, though it greets")
+    @DisplayName("a peer is looked for again once it has not answered for two election timeouts, despite handshakes")
     void aPeerThatDoesNotAnswerIsLookedForAgain() {
         final RaftAgent<Long> one = agent(1);
         final RaftAgent<Long> two = agent(2);
@@ -96,7 +96,7 @@ class HandshakeTest {
         run(one, two, 0, silenceNs - CYCLE_NS);
         assertEquals(0, network.port(1).lookedFor[1]);
         run(one, two, silenceNs, 2 * silenceNs);
-        assertTrue(network.port(1).lookedFor[1] > 0, "two greets any run of one, and answers none");
+        assertTrue(network.port(1).lookedFor[1] > 0, "the handshakes of two name no incarnation of one");
 
         network.heal();
         run(one, two, 2 * silenceNs, 4 * silenceNs);

@@ -124,7 +124,7 @@ class InboxTest {
     }
 
     @Test
-    @DisplayName("a node without a leader greets the one that a peer follows, though nobody has told it that server")
+    @DisplayName("a node without a leader sends a handshake to the unknown one that a peer follows")
     void theLeaderOfAPeerGetsAHandshake() {
         final RaftAgent<Long> alone = agentOfTwo();
         final long sentBefore = network.port(1).controlFrames.get(2);

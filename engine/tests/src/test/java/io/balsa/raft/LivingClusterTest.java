@@ -110,7 +110,7 @@ class LivingClusterTest {
     }
 
     @Test
-    @DisplayName("a directory that was replaced is started again, and does not get its seat back")
+    @DisplayName("a directory that was replaced is started again, and does not get its id back")
     void aFormerDirectoryStaysOut() {
         assertTrue(simulation.run(24).changes() > 0);
     }

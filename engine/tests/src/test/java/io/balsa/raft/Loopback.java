@@ -112,7 +112,7 @@ final class Loopback {
         final AtomicLong cycles = new AtomicLong();
         /** By peer: how often it was to be looked for again. */
         final int[] lookedFor;
-        /** Whether its greetings lose their flags, as those of an earlier version lack them. */
+        /** Whether its handshakes lose their flags, as those of an earlier version lack them. */
         boolean dropsHandshakeFlags;
         /** Frames of this template are accepted, and kept in {@link #held} instead of being sent. */
         int holdsTemplate;

@@ -234,7 +234,7 @@ class MembersTest {
     }
 
     @Test
-    @DisplayName("a member that is down stays where the operator has moved it, whatever its last greeting said")
+    @DisplayName("a member that is down stays where the operator has moved it, whatever its last handshake said")
     void anOldHandshakeUndoesNoMove() {
         final AgentGroup group = named(3);
         group.network.port(3).at = "former";

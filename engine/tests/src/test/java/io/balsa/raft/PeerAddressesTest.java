@@ -28,7 +28,7 @@ class PeerAddressesTest {
         return group;
     }
 
-    /** Making a peer's buffers anew for each greeting would keep all loops too busy to hold on to a leader. */
+    /** Making a peer's buffers anew for each handshake would keep all loops too busy to hold on to a leader. */
     @Test
     void theSilenceOfANewcomerCountsFromItsFirstHandshake() {
         final FedNode node = FedNode.leader();

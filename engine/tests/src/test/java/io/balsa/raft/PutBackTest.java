@@ -166,7 +166,7 @@ class PutBackTest {
 
             lab.putBack(copied, copies.get(copied));
             lab.link(copied, leader, true);
-            lab.sleep(150); // long enough to greet, too short to campaign
+            lab.sleep(150); // long enough for a handshake, too short to campaign
             final List<List<Integer>> turned = List.of(List.of(copied, others.get(0), others.get(1)));
             startIfStopped(copied, turned);
             join(turned);

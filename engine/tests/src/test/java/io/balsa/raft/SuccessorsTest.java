@@ -78,7 +78,7 @@ class SuccessorsTest {
 
     @ParameterizedTest(name = "it is late by {0} rebuilds")
     @ValueSource(ints = {1, 2, 3})
-    void aLateRequestToBeNamedLeavesTheSeatToTheMemberThatServes(int rebuilds) {
+    void aLateRequestToBeNamedLeavesTheIdToTheMemberThatServes(int rebuilds) {
         final byte[] request = rebuildNode3AndKeepItsRequest();
         for (int i = 0; i < rebuilds; i++) {
             rebuild(3, storage -> storage.wipedAs(Standing.VOTE_LOST));
@@ -92,7 +92,7 @@ class SuccessorsTest {
         assertFalse(status(3).removed());
     }
 
-    /** Returns the greeting with which the new directory asked node 1 to be named. */
+    /** Returns the handshake with which the new directory asked node 1 to be named. */
     private byte[] rebuildNode3AndKeepItsRequest() {
         final Loopback.Port port = group.network.port(3);
         final List<byte[]> requests = new ArrayList<>();

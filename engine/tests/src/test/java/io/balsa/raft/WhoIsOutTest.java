@@ -198,7 +198,7 @@ class WhoIsOutTest {
     }
 
     @Test
-    void aRemovedVoterAtAnotherAddressDoesNotTakeTheSeatOfANewcomer() {
+    void aRemovedVoterAtAnotherAddressDoesNotTakeTheIdOfANewcomer() {
         isolate(3);
         change(Change.remove(3));
         final CompletableFuture<ChangeOutcome> added = group.agent(1).change(Change.add(3, "new"));
@@ -211,7 +211,7 @@ class WhoIsOutTest {
         assertTrue(status(3).removed());
     }
 
-    /** Found by seed 9072602, in which a late greeting of the learner's previous directory was named. */
+    /** Found by seed 9072602, in which a late handshake of the learner's previous directory was named. */
     @Test
     void aLearnerThatMovedIsNotOutBeforeTheNamingOfAnotherDirectoryIsCommitted() {
         change(Change.remove(3));

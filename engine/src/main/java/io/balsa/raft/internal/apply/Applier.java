@@ -38,7 +38,7 @@ public final class Applier<R> {
 
     /** A call that lasts for so many times what is slow may never return, and is told of before. */
     private static final int STUCK = 100;
-    /** While the process runs, no call escapes the watching thread for so many times what is slow. */
+    /** While the process runs, no call escapes the watcher for so many times what is slow. */
     private static final int UNSEEN = 4;
 
     private final RaftLog log;

@@ -176,7 +176,7 @@ public final class Clocks implements Rows.Table {
         return false;
     }
 
-    /** When to look again whether {@link #agreedMs} has reached this time; within a heartbeat interval. */
+    /** When to check again whether {@link #agreedMs} has reached this time; within a heartbeat interval. */
     long dueNs(long millis) {
         final long agreedMs = agreedMs();
         final long longestMs = heartbeatNs / NS_PER_MS;

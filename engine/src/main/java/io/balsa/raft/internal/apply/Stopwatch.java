@@ -6,8 +6,8 @@ import io.balsa.raft.internal.thread.LoopOwner;
 
 /**
  * Times the calls of the state machine in laps, since a reading of the clock costs more than a short command. A batch
- * begins with a lap of one call, and each quick lap doubles the next. A look of the watching thread ends a lap early,
- * which bounds the lap when commands turn slow. Without such a thread each call is a lap.
+ * begins with a lap of one call, and each quick lap doubles the next. A poll of the watcher ends a lap early, which
+ * bounds the lap when commands turn slow. Without such a thread each call is a lap.
  */
 final class Stopwatch {
     private static final int MOST_CALLS = 16;

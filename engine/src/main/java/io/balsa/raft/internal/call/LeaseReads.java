@@ -9,8 +9,8 @@ import io.balsa.raft.core.Role;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Answers reads by the leader's lease. A read can arrive after a long pause within a cycle, so it is judged by the time
- * of the next cycle. Where that time is no later, it may be from before the pause, and the read takes a round.
+ * Answers reads by the leader's read lease. A read can arrive after a long pause within a cycle, so it is judged by the
+ * time of the next cycle. Where that time is no later, it may be from before the pause, and the read takes a round.
  */
 final class LeaseReads {
     private static final long MILLISECOND_NS = 1_000_000;

@@ -91,7 +91,7 @@ public final class PeerChanges {
         outbox.changeAnswer(row, core.currentTerm(), ticket, ChangeVerdict.ASK_AGAIN, changes.turn(), NOTHING);
     }
 
-    /** Sends the outcomes that are known; after {@link Changes#look}. */
+    /** Sends the outcomes that are known; after {@link Changes#poll}. */
     public void tell() {
         if (!requests.isEmpty()) {
             requests.removeIf(request -> leadsIn(request.term) ? tell(request) : drop(request));

@@ -66,7 +66,7 @@ public final class ReadAnswers implements Rows.Table {
     void tell() {
         for (long rest = waiting; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
-            if (run[row] != links.boot(row)) { // the present run gives its questions the same numbers
+            if (run[row] != links.boot(row)) { // the present incarnation gives its questions the same numbers
                 waiting &= ~(1L << row);
             } else if (ticket[row] <= confirmedRound && readIndex[row] <= core.commitIndex()) {
                 waiting &= ~(1L << row);
@@ -75,7 +75,7 @@ public final class ReadAnswers implements Rows.Table {
         }
     }
 
-    /** Whoever waits asks the next leader. */
+    /** Forgets the questions; their senders ask the next leader. */
     void leadershipLost() {
         waiting = 0;
     }

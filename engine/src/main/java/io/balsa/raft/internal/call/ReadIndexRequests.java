@@ -84,12 +84,12 @@ public final class ReadIndexRequests {
         askedNs[at] = nowNs;
     }
 
-    /** Asks the leader though nobody waits for it. */
+    /** Asks the leader without a waiting read, to learn how old the state is. */
     void refresh() {
         isWanted = true;
     }
 
-    /** Sends what is to be sent, and lets nobody wait for ever. */
+    /** Sends the question that is due, and refuses overdue reads. */
     void poll(long nowNs) {
         refuseOverdue(nowNs);
         if (!isOpen && (answered != tail || isWanted)) {
@@ -159,7 +159,7 @@ public final class ReadIndexRequests {
         return served;
     }
 
-    /** Nobody has answered; or the leader is silent since, and the state may never come so far. */
+    /** Refuses overdue reads: no leader has answered, or it fell silent before the state reached the index. */
     private void refuseOverdue(long nowNs) {
         while (head != tail && nowNs - askedNs[(int) head & mask] >= timeoutNs
             && (head == answered || core.belonging().lacksLeader())) {

@@ -11,18 +11,19 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.wire.Wish;
 
 /**
- * Whose votes and acknowledgements count here. The newest configuration names the directory of each member: what comes
- * from another one, which was wiped or is a copy restored elsewhere, remembers nothing that was promised. And it names
- * a level: what comes from an older program counts no more, since it could not read what it were to acknowledge.
+ * Decides whose votes and acknowledgements count, from the peers' handshakes and the newest membership.
+ *
+ * <p>A peer must have the listed storage id: a directory that was wiped, or restored from a copy, has forgotten its
+ * promises. It must also know the group's level, or it could acknowledge entries that it cannot read.
  */
 public final class Credentials implements Rows.Table {
-    /** In the reserved field of an envelope, which older programs ignore: the sender has sessions. */
+    /** Handshake flag, in the envelope's reserved field, which older programs ignore: the sender has sessions. */
     public static final long HAS_SESSIONS = 1;
-    /** In the same field: the sender buffers {@link #MOST_BUFFERED} bytes of a snapshot. */
+    /** Handshake flag: the sender buffers {@link #MOST_BUFFERED} bytes of a snapshot. */
     public static final long HAS_SNAPSHOT_ROOM = 2;
-    /** In the same field: the directory {@link io.balsa.raft.spi.Storage#upgradesByItself} and has replaced none. */
+    /** Handshake flag: the directory {@link io.balsa.raft.spi.Storage#upgradesByItself} and has replaced none. */
     public static final long IS_FOUNDER = 4;
-    /** The second byte of the same field is the level that the sender knows to be committed; 0 in older programs. */
+    /** The second byte of the flags is the level that the sender knows to be committed; 0 in older programs. */
     static final int LEVEL_SHIFT = 8;
     /** The most unwritten bytes. They gather only when the disk stalls while a long, fast path is full. */
     public static final int MOST_BUFFERED = 16 << 20;
@@ -40,12 +41,12 @@ public final class Credentials implements Rows.Table {
     private final int[] committedLevel = new int[Rows.MAX];
     private final short[] wish = new short[Rows.MAX];
     private final String[] address = new String[Rows.MAX];
-    /** What the newest configuration says. */
+    /** The storage id that the newest membership lists for each peer. */
     private final long[] namedStoreId = new long[Rows.MAX];
     private int level = Levels.FIRST;
     private boolean hasChanged = true;
 
-    /** Takes as {@code ownLevel} the newest level that this node's program and storage know. */
+    /** Takes as {@code ownLevel} the newest level that this member's program and storage know. */
     public Credentials(Links links, Configurations configurations, int ownLevel) {
         this.ownLevel = ownLevel;
         this.links = links;
@@ -66,7 +67,7 @@ public final class Credentials implements Rows.Table {
         namedStoreId[row] = Membership.ANY_STORE;
     }
 
-    /** This configuration counts from now on. */
+    /** Takes the membership that counts from now on. */
     public void configured(Members members) {
         Levels.requireKnown(members.level(), ownLevel);
         hasChanged = true;
@@ -80,7 +81,7 @@ public final class Credentials implements Rows.Table {
         }
     }
 
-    /** The present run of a peer has said this of itself. */
+    /** Records the handshake of a peer's present incarnation. */
     void onHello(int row, int itSpeaks, boolean itRecovers, Wish itsWish, String at) {
         hasChanged = true;
         speaks[row] = itSpeaks;
@@ -89,7 +90,7 @@ public final class Credentials implements Rows.Table {
         address[row] = at;
     }
 
-    /** A greeting of this peer carried these flags. */
+    /** Records the flags of a peer's handshake. */
     void onFlags(int row, long flags) {
         lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
         hasSnapshotRoom[row] = (flags & HAS_SNAPSHOT_ROOM) != 0;
@@ -100,7 +101,7 @@ public final class Credentials implements Rows.Table {
         }
     }
 
-    /** Another directory with a member's id may belong to a second founding, whose level says nothing here. */
+    /** Returns whether this peer's level is the group's. An unlisted directory may belong to a second founding. */
     private boolean speaksForTheGroup(int row) {
         final Members newest = (Members) configurations.newest();
         return newest.isEmpty()
@@ -120,12 +121,12 @@ public final class Credentials implements Rows.Table {
         return ownLevel;
     }
 
-    /** How many unwritten bytes of a snapshot this peer buffers; it drops what exceeds them. */
+    /** Returns how many unwritten bytes of a snapshot this peer buffers; it drops what exceeds them. */
     public int snapshotRoom(int row) {
         return hasSnapshotRoom[row] ? MOST_BUFFERED : LEAST_BUFFERED;
     }
 
-    /** Whether the last greeting of some member showed a state machine without sessions. */
+    /** Returns whether the last handshake of some member showed a state machine without sessions. */
     public boolean someMemberLacksSessions() {
         for (int row = 0; row < links.rows().count(); row++) {
             if (lacksSessions[row] && !links.isFree(row)
@@ -136,33 +137,33 @@ public final class Credentials implements Rows.Table {
         return false;
     }
 
-    /** Whether what this peer promises counts. One that recovers unsafely counts whatever directory it has left. */
+    /** Returns whether this peer's votes and acknowledgements count. In an unsafe recovery any storage id does. */
     public boolean count(int row) {
         return knowsLevel(row)
             && (namedStoreId[row] == Membership.ANY_STORE || namedStoreId[row] == links.storeId(row) || recovers[row]);
     }
 
-    /** Whether this peer's program can read what is written here. */
+    /** Returns whether this peer's program knows the group's level. */
     public boolean knowsLevel(int row) {
         return level == Levels.FIRST || speaks[row] >= level;
     }
 
-    /** Whether this peer's directory is another than the one that counts for its id. */
+    /** Returns whether this peer's storage id differs from the listed one, outside an unsafe recovery. */
     public boolean isUnnamed(int row) {
         return namesAnother(row, links.storeId(row)) && !recovers[row];
     }
 
-    /** Whether the newest configuration gives this peer's id to another directory than that one. */
+    /** Returns whether the newest membership lists another storage id than that one for this peer. */
     boolean namesAnother(int row, long store) {
         return namedStoreId[row] != Membership.ANY_STORE && namedStoreId[row] != store;
     }
 
-    /** Whether a greeting or the configuration has changed since somebody compared them, see {@link #markRead}. */
+    /** Returns whether a handshake or a membership has arrived since {@link #markRead}. */
     boolean hasChanged() {
         return hasChanged;
     }
 
-    /** @param all false if something was put off */
+    /** Notes that the changes were handled; {@code all} is false if some were left for later. */
     void markRead(boolean all) {
         hasChanged = !all;
     }
@@ -172,7 +173,7 @@ public final class Credentials implements Rows.Table {
         return speaks[row];
     }
 
-    /** Where it says that it is to be found; empty where it does not. */
+    /** Returns the address in this peer's handshake; empty if it has none. */
     String address(int row) {
         return address[row];
     }

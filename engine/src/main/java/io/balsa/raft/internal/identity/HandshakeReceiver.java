@@ -23,8 +23,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Understands what peers say of themselves when they greet: which run of which directory they are, what they kept, what
- * they want, and whether this node is what it takes itself for.
+ * Reads the peers' handshakes: their incarnation, storage id, recovered state and request. A handshake can also show
+ * that this member's own directory is out, or an older copy.
  */
 public final class HandshakeReceiver {
     private final RaftCore core;
@@ -58,8 +58,8 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * A server greets this node that it does not know. Where entries of the log say who the members are, this one may
-     * lag behind, or be the newer one's teacher; else the two were started with different members.
+     * Takes the handshake of an unknown server. If the log holds the membership, this member's may be stale, or the
+     * sender's. Otherwise the two were started with different members.
      *
      * @return whether that server has a row now
      */
@@ -74,22 +74,22 @@ public final class HandshakeReceiver {
         return belongs && addresses.addStranger(envelope.from(), hello.at());
     }
 
-    /** Returns who may speak under which id. */
+    /** Returns the fence that the handshakes feed. */
     public StorageFence fence() {
         return fence;
     }
 
-    /** A peer asks for a vote; greetings may tell others where it is. */
+    /** Notes a candidate, whose address later handshakes may pass on. */
     public void onCandidate(int peer) {
         addresses.onCandidate(peer);
     }
 
-    /** Whether the log says who belongs to the group, or this node is new to it. */
+    /** Returns whether unknown servers may be members: the log holds the membership, or this one is a newcomer. */
     public boolean acceptsStrangers() {
         return configurations.newestIndex() > 0 || core.belonging().asksToJoin();
     }
 
-    /** Reads the fixed part of a greeting; false where any part of it is cut short or out of range. */
+    /** Reads the fixed part of a handshake; false where any part of it is cut short or out of range. */
     private boolean isWhole(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
         if (header.blockLength() < leastBlockLength(header.version())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
@@ -108,7 +108,7 @@ public final class HandshakeReceiver {
             && (header.version() < HelloDecoder.leaderAtSinceVersion() || endOfAddress(buffer, votersEnd, end) <= end);
     }
 
-    /** The fixed part of a greeting in this version is at least so long. */
+    /** Returns the least length of a handshake's fixed part in this version. */
     public static int leastBlockLength(int version) {
         if (version < HelloDecoder.speaksSinceVersion()) {
             return HelloDecoder.speaksEncodingOffset();
@@ -117,13 +117,13 @@ public final class HandshakeReceiver {
             : HelloDecoder.BLOCK_LENGTH;
     }
 
-    /** Beyond {@code end} where the text is cut short. */
+    /** Returns where the text ends; beyond {@code end} if it is cut short. */
     private static int endOfText(DirectBuffer buffer, int at, int end) {
         return at + HelloDecoder.advertisedHeaderLength() > end ? end + 1
             : at + HelloDecoder.advertisedHeaderLength() + (buffer.getShort(at, ByteOrder.LITTLE_ENDIAN) & 0xFFFF);
     }
 
-    /** Beyond {@code end} where the address is cut short, or too long for a configuration. */
+    /** Returns where the address ends; beyond {@code end} if it is cut short, or too long for a membership. */
     private static int endOfAddress(DirectBuffer buffer, int at, int end) {
         final int begin = at + HelloDecoder.atHeaderLength();
         final int textEnd = endOfText(buffer, at, end);
@@ -131,7 +131,7 @@ public final class HandshakeReceiver {
             ? textEnd : end + 1;
     }
 
-    /** Beyond {@code end} where the bytes are cut short. */
+    /** Returns where the bytes end; beyond {@code end} if they are cut short. */
     private static int endOfBytes(DirectBuffer buffer, int at, int end) {
         final int begin = at + HelloDecoder.votersHeaderLength();
         final int length = begin > end ? -1 : buffer.getInt(at, ByteOrder.LITTLE_ENDIAN);
@@ -139,10 +139,10 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * A peer greets this node.
+     * Takes the handshake of a known peer.
      *
      * @param row its row
-     * @return false where what it says is not for us, or no longer
+     * @return false if it is malformed, outdated or refused
      */
     public boolean take(MessageHeaderDecoder header, EnvelopeDecoder envelope, int row, DirectBuffer buffer, int offset,
                         int length, long nowNs) {
@@ -188,7 +188,7 @@ public final class HandshakeReceiver {
         return true;
     }
 
-    /** Refuses a directory that is out, and tells it so where that costs the group nothing. */
+    /** Returns whether the sender is fenced, and tells it so unless that would disturb the group. */
     private boolean fences(EnvelopeDecoder envelope, int row, StorageFence.Claim claim, long nowNs) {
         final int limit = hello.limit();
         hello.skipAdvertised();
@@ -210,9 +210,9 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * Weighs a peer's word that this directory is out. It counts from a directory that this log names, and from any
-     * other only against a founding that has never grown; so a second founding stops no member of the first. A node
-     * that hears a leader learns the truth from that.
+     * Handles a peer's notice that this directory is out. The notice counts from a listed directory. From any other it
+     * counts only if this founding has never grown, so a second founding stops no member of the first. A member that
+     * hears a leader ignores it, and learns from the log.
      */
     private void onRemovalNotice(EnvelopeDecoder envelope) {
         if (envelope.toBoot() != links.ownBoot() || hello.configurationIndex() < configurations.newestIndex()
@@ -227,8 +227,9 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * A founder that has missed all configurations of its own group hears of its removal in the same words, and may be
-     * added again. So without a successor only a leader takes them for proof of two foundings.
+     * Handles the notice of an unlisted peer. A founder that has missed all membership entries of its own group gets
+     * the same notice after its removal, and may be added again. So unless its id is taken, only a leader concludes
+     * that there are two foundings.
      */
     private void onEarlierFounding(int witness, boolean isTaken) {
         if (isTaken && core.lastIndex() == 0) {
@@ -245,8 +246,8 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * It takes us for a former run, or is one itself. Were we to name the run we take it for, and be wrong as well,
-     * each would refuse the other's greetings for ever.
+     * Answers a handshake from or to a former incarnation. The answer names no incarnation: if both sides named a wrong
+     * one, each would refuse the other's handshakes for ever.
      */
     private void handshakeAnyRun(int row, long nowNs) {
         if (links.mayHandshake(row, nowNs)) {
@@ -285,7 +286,7 @@ public final class HandshakeReceiver {
         if (recovers) {
             tellOfVoters(envelope.from(), votersLength);
         }
-        if (envelope.toBoot() == links.ownBoot()) { // an older run of ours may have voted after that was said
+        if (envelope.toBoot() == links.ownBoot()) { // a former incarnation may have voted since
             links.heard(row, nowNs);
             core.onTermOf(envelope.from(), hello.term());
             core.onMember(envelope.from(), hello.lastLogIndex(), hello.lastLogTerm(), votes, recovers);
@@ -294,8 +295,8 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * A peer follows this leader. One that has lost its directory, or joins, may know only peers that do not lead; and
-     * where both have moved, neither finds the other.
+     * Learns the leader's address from a peer. A rebuilt member or a newcomer may know only followers, and a member and
+     * a leader that have both moved cannot find each other.
      */
     private void locateLeader(int leader, String address) {
         final boolean maybeMember =
@@ -318,8 +319,8 @@ public final class HandshakeReceiver {
     }
 
     /**
-     * A peer that knows a later run of this store than we are has met the original of which this is a copy. So has
-     * one that remembers more of former runs than this one has kept.
+     * Stops this member if its directory is an older copy: the peer knows a later incarnation with this storage id, or
+     * remembers promises that the directory has lost.
      */
     private void stopIfCopy(EnvelopeDecoder envelope) {
         final boolean laterRun = hello.knownBoot() != Links.UNKNOWN

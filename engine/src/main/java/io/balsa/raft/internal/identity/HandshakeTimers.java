@@ -9,11 +9,11 @@ import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.spi.Transport;
 
-/** Keeps up with the peers: greets those that do not know this node, looks again for silent ones, forgets strangers. */
+/** Sends the handshakes that are due, resolves silent peers again, and forgets servers that are no members. */
 public final class HandshakeTimers implements Rows.Table {
-    /** Election timeouts that a server which is no member may be silent and still be known here. */
+    /** Election timeouts of silence after which a server that is no member is forgotten. */
     private static final int STRANGER_TIMEOUTS = 10;
-    /** After so many questions for the leader, elections are taken to fail for want of addresses. */
+    /** After so many unanswered questions for the leader, elections are assumed to fail for lack of addresses. */
     private static final int UNANSWERED_QUESTIONS = 5;
 
     private final RaftCore core;
@@ -24,7 +24,7 @@ public final class HandshakeTimers implements Rows.Table {
     private final PeerAddresses addresses;
     private final Transport transport;
     private final long electionTimeoutNs;
-    /** When this node asks its peers for the leader, unless it hears one before; 0 while it does. */
+    /** When this member asks its peers for the leader, unless it hears one before; 0 while it does. */
     private long askNs;
     private long questions;
     /** When each row was first seen in use; 0 before that. */
@@ -49,7 +49,7 @@ public final class HandshakeTimers implements Rows.Table {
         givenNs[row] = 0;
     }
 
-    /** Called in every cycle. */
+    /** Sends the handshakes that are due. Called in every cycle. */
     public void sendDue(long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
             if (!links.isFree(row) && (links.handshakeIsDue(row, nowNs)
@@ -70,7 +70,7 @@ public final class HandshakeTimers implements Rows.Table {
         }
     }
 
-    /** Called at intervals. */
+    /** Resolves silent peers again, and asks for the leader if there is none. Called at intervals. */
     public void pollSilentPeers(long nowNs) {
         final int followed = core.belonging().leaderHeard();
         addresses.endLoan(followed < 0 || addresses.isLent(followed), 2 * electionTimeoutNs, nowNs);
@@ -84,7 +84,7 @@ public final class HandshakeTimers implements Rows.Table {
             if (!links.isFree(row) && links.isSilent(row, 2 * electionTimeoutNs, nowNs)) {
                 transport.lookAgain(links.id(row));
                 if (!followsSomebody) {
-                    links.repeatHandshake(row); // it may have forgotten this node, or look for it elsewhere
+                    links.repeatHandshake(row); // it may have forgotten this member, or look for it elsewhere
                 }
                 forgetStranger(row, nowNs);
             }
@@ -92,8 +92,8 @@ public final class HandshakeTimers implements Rows.Table {
     }
 
     /**
-     * Greets also the peers that answer while this node lacks a leader. Their greetings say where it is, and where both
-     * have moved, neither finds the other without that.
+     * Repeats the handshake with all peers while this member lacks a leader. The answers carry the leader's address,
+     * which is the only way to find it when both have moved.
      */
     private void askForLeader(long nowNs) {
         if (!core.belonging().lacksLeader()) {
@@ -113,7 +113,7 @@ public final class HandshakeTimers implements Rows.Table {
         }
     }
 
-    /** One that greeted this node and belongs to no group here, or belonged to one once, and has gone. */
+    /** Forgets a silent server that no membership in the log lists. */
     private void forgetStranger(int row, long nowNs) {
         final long timeoutNs = STRANGER_TIMEOUTS * electionTimeoutNs;
         if (links.id(row) == core.leaderId() || nowNs - givenNs[row] < timeoutNs) {

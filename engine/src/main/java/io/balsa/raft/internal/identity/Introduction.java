@@ -17,7 +17,7 @@ import io.balsa.raft.wire.StandingHere;
 import io.balsa.raft.wire.Wish;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What this node says of itself in its greetings: what it kept, how far it is, and what it wants to be. */
+/** Writes this member's part of a handshake: what it recovered, where its log ends, and what it asks for. */
 public final class Introduction implements Outbox.HandshakeWriter {
     private final RaftCore core;
     private final Configurations configurations;
@@ -32,10 +32,9 @@ public final class Introduction implements Outbox.HandshakeWriter {
     private final UnsafeBuffer voters = new UnsafeBuffer(new byte[2 * Membership.MOST_MEMBERS * Short.BYTES]);
 
     /**
-     * To be made when the node has just opened its storage: what there is now, the store has kept from its former runs,
-     * as far as it knows.
+     * Records the term and the index that the storage has recovered, so it must run before the first cycle.
      *
-     * @param recovers whether this node waits for the others, to go on without what may be lost
+     * @param recovers whether this member is in an unsafe recovery
      * @param address  where its peers find it
      */
     public Introduction(RaftCore core, Configurations configurations, Credentials credentials, StorageFence fence,

@@ -9,9 +9,9 @@ import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.Transport;
 
 /**
- * Where each peer is looked for: where its newest greeting says that it is; before that, where this node was told at
- * its start; else where the configuration says. A configuration that moves a member is news, and counts at once.
- * It may be older than the address that it replaces, so a node that lacks a leader tries both in turn.
+ * Chooses each peer's address: from its newest handshake, else from the options at the start, else from the membership.
+ * A membership that moves a member counts at once. It may be older than the address that it replaces, so a member that
+ * lacks a leader tries both in turn.
  */
 public final class PeerAddresses {
     private static final int NONE = -1;
@@ -19,9 +19,9 @@ public final class PeerAddresses {
     private final Transport transport;
     private final Rows rows;
     private final int selfId;
-    /** The peers that a configuration has moved, and that have not greeted since. */
+    /** The peers that a membership has moved, and that have sent no handshake since. */
     private final Map<Integer, Move> unconfirmed = new TreeMap<>();
-    /** The last server that asked for a vote, and the one that greetings name in place of a leader. */
+    /** The last server that asked for a vote, and the one that handshakes name in place of a leader. */
     private int lastCandidate = NONE;
     private int contact = NONE;
 
@@ -39,7 +39,7 @@ public final class PeerAddresses {
         this.selfId = selfId;
     }
 
-    /** The configuration that this node starts with. */
+    /** Takes the membership that this member starts with. */
     public void begin(Members members) {
         for (final Member member : members.membership().members()) {
             if (transport.addressOf(member.id()).isEmpty()) {
@@ -48,7 +48,7 @@ public final class PeerAddresses {
         }
     }
 
-    /** The configuration has changed. It may be an old one: the leader that sent it stays where it was heard. */
+    /** Takes a new membership. It may be outdated, so the leader that sent it keeps the address it was heard at. */
     public void configured(Members before, Members now, int leader) {
         for (final Member member : now.membership().members()) {
             if (member.id() != leader && before.membership().find(member.id())
@@ -74,7 +74,7 @@ public final class PeerAddresses {
             (peer, move) -> canLocate(peer, move.to().equals(transport.addressOf(peer)) ? move.from() : move.to()));
     }
 
-    /** Looks for those peers where the configuration says. */
+    /** Looks for those peers where the membership says. */
     void returnToConfiguration() {
         unconfirmed.forEach((peer, move) -> canLocate(peer, move.to()));
     }
@@ -85,7 +85,7 @@ public final class PeerAddresses {
         }
     }
 
-    /** What others say need be no address. */
+    /** Sets a peer's address, and returns whether that worked. A peer may have sent a malformed one. */
     private boolean canLocate(int peer, String address) {
         try {
             return transport.locate(peer, address);
@@ -94,7 +94,7 @@ public final class PeerAddresses {
         }
     }
 
-    /** A peer says where it is. */
+    /** Takes the address in a peer's handshake. */
     void onHello(int peer, String address) {
         unconfirmed.remove(peer);
         if (!address.isEmpty() && !address.equals(transport.addressOf(peer))) {
@@ -104,7 +104,7 @@ public final class PeerAddresses {
 
     /**
      * Points an id at a directory that is out, so that it can be told: a transport knows one address for each id. The
-     * member's own greeting or {@link #endLoan} undoes it.
+     * member's own handshake or {@link #endLoan} undoes it.
      */
     void lend(int peer, String address, long nowNs) {
         final String own = transport.addressOf(peer);
@@ -142,7 +142,7 @@ public final class PeerAddresses {
     }
 
     /**
-     * Has greetings name the last candidate since the previous call, or none. A voter that lags and has moved may be
+     * Makes handshakes name the last candidate since the previous call, or none. A voter that lags and has moved may be
      * needed by a candidate that it has never heard of.
      */
     void nameCandidate(boolean wanted) {
@@ -150,17 +150,17 @@ public final class PeerAddresses {
         lastCandidate = NONE;
     }
 
-    /** The server that greetings name while no leader is heard; negative for none. */
+    /** Returns the server that handshakes name while no leader is heard; negative for none. */
     int contact() {
         return contact;
     }
 
-    /** Where this peer is looked for; empty where that is not known. */
+    /** Returns this peer's present address; empty if it is unknown. */
     String addressOf(int peer) {
         return transport.addressOf(peer);
     }
 
-    /** A peer says where its leader is, or a candidate, to a node that lacks a leader. */
+    /** Takes the address of a leader or candidate, which a peer passes on while this member lacks a leader. */
     void onLeader(int leader, String address) {
         if (rows.rowOf(leader) >= 0) {
             onHello(leader, address);
@@ -170,7 +170,7 @@ public final class PeerAddresses {
     }
 
     /**
-     * A server that has no row here greets this node from there.
+     * Gives a row to an unknown server that has sent a handshake from this address.
      *
      * @return whether it has one now, and can be answered
      */
@@ -182,7 +182,7 @@ public final class PeerAddresses {
         return can;
     }
 
-    /** This peer belongs to no group here, and is silent. */
+    /** Frees the row and the address of a silent server that is no member. */
     void forget(int peer) {
         unconfirmed.remove(peer);
         rows.takeBack(peer);

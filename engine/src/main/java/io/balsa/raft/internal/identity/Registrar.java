@@ -11,14 +11,13 @@ import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.wire.Wish;
 
 /**
- * Writes into the configuration, as leader, what members say of themselves and it does not say yet: which directory is
- * a newcomer's, or that of a voter that was rebuilt, and where a member that has moved is. None of this changes who
- * decides.
+ * Records in the membership, as leader, what handshakes report: the storage id of a newcomer or of a rebuilt voter, and
+ * the address of a member that has moved. The set of voters stays the same.
  *
- * <p>It also writes the first configuration of a new group, when {@link Upgrades} allows it.
+ * <p>It also writes the first membership entry of a new group, when {@link Upgrades} allows it.
  */
 public final class Registrar {
-    /** Addresses are written down no more often than this. */
+    /** The least interval between two entries that only change addresses. */
     private static final long MOVES_NS = 1_000_000_000;
 
     private final RaftCore core;
@@ -32,12 +31,12 @@ public final class Registrar {
     private final long founding;
     private long movedNs;
     private long polledNs;
-    /** Whether the last look left a naming for later. */
+    /** Whether the last poll left a naming for later. */
     private boolean isPutOff;
 
     /**
-     * Takes as {@code self} this node as it is to be named: its directory, and where its peers find it. The group gets
-     * {@code founding} as its id if this node raises it to {@link Levels#FOUNDING}.
+     * Takes as {@code self} this member with its storage id and address. The group gets {@code founding} as its id if
+     * this member raises it to {@link Levels#FOUNDING}.
      */
     public Registrar(RaftCore core, Configurations configurations, Links links, Credentials credentials,
                      StorageFence fence, PeerAddresses addresses, Member self, Upgrades upgrades, long founding) {
@@ -52,7 +51,7 @@ public final class Registrar {
         this.upgrades = upgrades;
     }
 
-    /** Called at intervals; writes what is new, if this node leads and no change is under way. */
+    /** Appends the changes, if this member leads and no other change is under way. Called at intervals. */
     public void poll(long nowNs) {
         polledNs = nowNs;
         if (core.role() == Role.LEADER && core.administration().mayChange()) {
@@ -69,7 +68,7 @@ public final class Registrar {
     }
 
     private void writeChanges(Members newest, long nowNs) {
-        if (credentials.hasChanged()) { // nearly never, and looking at them makes garbage
+        if (credentials.hasChanged()) { // nearly never, and comparing allocates
             final boolean mayMove = movedNs == 0 || nowNs - movedNs >= MOVES_NS;
             isPutOff = false;
             final Members known = known(newest, mayMove);
@@ -86,7 +85,7 @@ public final class Registrar {
         return (Members) configurations.newest();
     }
 
-    /** Returns the present members at this level, with all that is known of them. */
+    /** Returns the present members at this level, with their known storage ids and addresses. */
     public Members at(int level) {
         final Membership raised = newest().membership().withLevel(level);
         final boolean lacksId = level >= Levels.FOUNDING && raised.founding() == Membership.NO_FOUNDING;
@@ -114,7 +113,7 @@ public final class Registrar {
             .withAddress(address.isEmpty() || !withAddress ? member.address() : address);
     }
 
-    /** What its last greeting said, unless a configuration has moved the member since. */
+    /** Returns the address in the member's last handshake, unless a membership has moved it since. */
     private String addressOf(Member member, int row) {
         final String announced = credentials.address(row);
         final boolean wasMoved =
@@ -123,8 +122,8 @@ public final class Registrar {
     }
 
     /**
-     * Whether the directory of this member may be written down. A voter that was wiped, and started as if it were new,
-     * has forgotten votes: its new directory is none that may be named, unless it was rebuilt by the rules.
+     * Returns whether this member's storage id may be recorded. A voter that was wiped and started as if new has
+     * forgotten its votes, so its new directory is named only after a rebuild.
      */
     private boolean mayName(Member member, int row) {
         if (row < 0) {

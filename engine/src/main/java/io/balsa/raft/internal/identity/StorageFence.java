@@ -14,32 +14,32 @@ import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.Wish;
 
 /**
- * Decides which directory may speak under a member's id. One that has had its time is shut out: nothing that it sends
- * reaches the core, and it is sent no entries, so its log stays as the evidence against it.
+ * Fences storage that was removed or replaced. No message of a fenced directory reaches the core. It is sent no
+ * entries, so its log still proves at every start that it is out.
  *
- * <p>The proof is a committed configuration that gives the id to another directory, and is no older than the newest one
- * of the claimant. A node that lags has no such configuration, and so shuts nobody out.
+ * <p>The proof is a committed membership that lists another storage id for the member, and is at least as new as the
+ * sender's own. A member that lags lacks such a membership, and so fences no peer.
  *
- * <p>Without proof a doubtful directory gets no verdict. It only gives way to a member that serves, and does not lead
- * this node if it may have founded another history.
+ * <p>Without proof, a directory with an unexpected storage id is ignored only while the listed one is active. It is
+ * also refused as leader if it may belong to another founding.
  */
 public final class StorageFence implements Rows.Table {
-    /** In the reserved field of a greeting: the receiver's id belongs to another directory. */
+    /** Handshake flag: the membership lists another storage id for the receiver. */
     static final long IS_TAKEN = 8;
-    /** In the same field: a configuration in the sender's log has named its directory. */
+    /** Handshake flag: a membership in the sender's log has listed its storage id. */
     private static final long WAS_NAMED = 16;
-    /** In the same field: the sender's log gives its id to another directory, and has never named its own. */
+    /** Handshake flag: the sender's log lists another storage id for it, and has never listed its own. */
     private static final long AWAITS_NAMING = 32;
-    /** In the same field: the sender knows that it is out. */
+    /** Handshake flag: the sender knows that it is out. */
     private static final long KNOWS_IT_IS_OUT = 64;
-    /** In the same field: no truncation can give the sender's id back to a directory before it. */
+    /** Handshake flag: the sender's naming is safe from truncation. */
     private static final long HAS_NO_OPEN_NAMING = 128;
 
-    /** Election timeouts of silence after which a member no longer counts as serving. */
+    /** Election timeouts of silence after which a member counts as inactive. */
     private static final int SERVING_TIMEOUTS = 2;
-    /** Election timeouts within which a member that has lost its leader greets it again, with room to spare. */
+    /** Election timeouts within which a member that has lost its leader surely sends it a handshake. */
     private static final int RETURN_TIMEOUTS = 6;
-    /** So many former directories of one id are remembered. */
+    /** How many former storage ids are remembered for each member. */
     private static final int FORMER_STORE_IDS = 16;
 
     private final RaftCore core;
@@ -47,30 +47,30 @@ public final class StorageFence implements Rows.Table {
     private final Links links;
     private final Credentials credentials;
     private final Claim[] claims = new Claim[Rows.MAX];
-    /** The directory that is heard as a leader, whichever configurations this log passes while it catches up. */
+    /** The storage id that is accepted as leader, whichever memberships this log passes while it catches up. */
     private final long[] trustedStoreId = new long[Rows.MAX];
-    /** Since when the directory in each row has asked this node, as leader of that term, for another one's seat. */
+    /** Since when, and in which term, each peer has asked this leader to be named in place of another directory. */
     private final long[] askedNs = new long[Rows.MAX];
     private final long[] askedInTerm = new long[Rows.MAX];
-    /** The directories that had each row before the present one, the latest first, and whether it is among them. */
+    /** The former storage ids of each row, the latest first, and whether the present one is among them. */
     private final long[][] formerStoreIds = new long[Rows.MAX][FORMER_STORE_IDS];
     private final boolean[] hasReturned = new boolean[Rows.MAX];
     private final long electionTimeoutNs;
     private final boolean isFounder;
 
     /**
-     * Holds what a greeting says of the directory behind it.
+     * Holds what a handshake says of the sender's directory.
      *
-     * @param index    of its newest configuration
-     * @param hasVoted whether it has been a voter's, by its own account
-     * @param isOpen   whether the entry that names it may have been lost; older programs do not say
+     * @param index    of its newest membership
+     * @param hasVoted whether it claims to have been a voter
+     * @param isOpen   whether its naming may have been truncated; older programs do not say
      * @param joins    whether it was made for a newcomer, and has never had a vote
      * @param votes    whether it votes now, so that it is not being rebuilt
-     * @param founded  whether it was made to found a group, and has succeeded no other
+     * @param founded  whether it was made to found a group, and has replaced no other directory
      */
     record Claim(long store, long index, boolean hasVoted, boolean wasNamed, boolean isOpen, boolean joins,
                  boolean knowsItIsOut, boolean votes, boolean founded) {
-        /** A node that recovers unsafely claims no past: the operator has told it to count whatever it has left. */
+        /** Reads a handshake. In an unsafe recovery the sender counts as never having voted, as the operator asked. */
         static Claim of(HelloDecoder hello, long flags) {
             final boolean wasNamed = (flags & WAS_NAMED) != 0;
             final boolean hasVoted = hello.recovers() == BooleanType.NO && (flags & AWAITS_NAMING) == 0
@@ -83,7 +83,7 @@ public final class StorageFence implements Rows.Table {
         }
     }
 
-    /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
+    /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this member as {@code isFounder}. */
     public StorageFence(RaftCore core, Configurations configurations, Links links, Credentials credentials,
                         long electionTimeoutNs, boolean isFounder) {
         this.electionTimeoutNs = electionTimeoutNs;
@@ -106,8 +106,8 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns what this node's greetings say of its own directory. One that the group has named in the place of another
-     * is no founder's, however it was formatted: a member that lags would take it for a {@link #isRivalFounder rival}.
+     * Returns the handshake flags that describe this member's directory. One that replaced another never claims to be a
+     * founder, however it was formatted: a member that lags would take it for a {@link #isRivalFounder rival}.
      */
     long flags() {
         final Belonging belonging = core.belonging();
@@ -128,14 +128,14 @@ public final class StorageFence implements Rows.Table {
         claims[row] = claim;
     }
 
-    /** Moves the directory to the front, so that two which take turns push no other one out. */
+    /** Moves the storage id to the front, so that two which alternate evict no third one. */
     private void rememberFormer(int row, long store) {
         final int place = placeOf(row, store);
         System.arraycopy(formerStoreIds[row], 0, formerStoreIds[row], 1, place < 0 ? FORMER_STORE_IDS - 1 : place);
         formerStoreIds[row][0] = store;
     }
 
-    /** Returns the place of a directory among the row's former ones, or -1. */
+    /** Returns the position of a storage id among the row's former ones, or -1. */
     private int placeOf(int row, long store) {
         for (int place = 0; place < FORMER_STORE_IDS; place++) {
             if (formerStoreIds[row][place] == store) {
@@ -145,12 +145,12 @@ public final class StorageFence implements Rows.Table {
         return -1;
     }
 
-    /** A member with a newer configuration follows the peer in this row, so this log only lags. */
+    /** Accepts this peer as leader: a member with a newer membership follows it, so this log merely lags. */
     void trustAsLeader(int row) {
         trustedStoreId[row] = links.storeId(row);
     }
 
-    /** Returns whether a directory that has voted claims the row of the committed member, while that one serves. */
+    /** Returns whether a directory that has voted claims the id of a committed member that is still active. */
     boolean isOccupied(int row, Claim claim, long nowNs) {
         final long holder = links.storeId(row);
         final long index = configurations.committedIndex(core.commitIndex());
@@ -161,9 +161,9 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether a leader must put off the naming that this peer asks for. A directory that votes already, or
-     * that has had the row before, may be a former one that has taken the row, as by a late greeting. So the member
-     * gets the time to take it back.
+     * Returns whether a leader must delay the naming that this peer asks for. A directory that votes already, or was
+     * seen here before, may be a replaced one whose handshake came late. The delay lets the listed directory send its
+     * own.
      */
     boolean awaitsHolder(int row, long nowNs) {
         final Claim claim = claims[row];
@@ -181,23 +181,25 @@ public final class StorageFence implements Rows.Table {
         return nowNs - askedNs[row] < RETURN_TIMEOUTS * electionTimeoutNs;
     }
 
-    /** Returns whether this peer's id belongs to some other directory than that of the claim. */
+    /** Returns whether the newest membership lists another storage id for this peer than the claimed one. */
     boolean isTaken(int row, Claim claim) {
         return credentials.namesAnother(row, claim.store());
     }
 
-    /** Returns whether a directory that greets from this address must leave the row to another one. */
+    /**
+     * Returns whether to refuse a handshake from this address, because the member's id belongs to another directory.
+     */
     boolean refuses(int row, Claim claim, String address) {
         return isReplaced(row, claim) || isElsewhere(row, claim, address);
     }
 
-    /** Returns whether the committed configuration names this directory, so that a newer one is no proof yet. */
+    /** Returns whether the committed membership lists the claimed storage id. A newer one is then no proof yet. */
     boolean isStillNamed(int row, Claim claim) {
         final Configuration committed = configurations.at(configurations.committedIndex(core.commitIndex()));
         return committed.knowsStoreOf(links.id(row)) && committed.isStoreOf(links.id(row), claim.store());
     }
 
-    /** Returns whether the directory that has this row greeted before its id went to a member at another address. */
+    /** Returns whether the membership has given this peer's id to another address since its last handshake. */
     boolean isElsewhere(int row) {
         return claims[row] != null && isElsewhere(row, claims[row], credentials.address(row));
     }
@@ -207,8 +209,8 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * An index proves no descent: a directory whose naming was lost may be the successor of the one that is named. It
-     * is sent the log unless its seat {@link #isOccupied}.
+     * Returns whether a committed membership has replaced the claimed directory. Indexes alone cannot tell: one whose
+     * naming was truncated may be the successor of the listed one. It is sent the log, unless {@link #isOccupied}.
      */
     private boolean hasSuccessor(int row, Claim claim) {
         if (!claim.hasVoted() || (claim.isOpen() && !configurations.nameStore(links.id(row), claim.store()))) {
@@ -219,9 +221,9 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * A member that has never voted passes to a directory with an older log only at the member's own address. The
-     * operator meant that host, and two directories cannot take turns at one address. A restore leaves the seats of
-     * voters unnamed, and those may have moved.
+     * Returns whether the claim comes from the wrong address. The id of a member that has never voted passes to a
+     * directory with an older log only at the member's address: the operator meant that host, and one address serves
+     * one directory. Voters without a listed storage id are exempt: a restore lists none, and they may have moved.
      */
     private boolean isElsewhere(int row, Claim claim, String address) {
         final long index = configurations.committedIndex(core.commitIndex());
@@ -235,8 +237,8 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether all but the greetings of this peer are to be dropped. Its claim may be old, so the caller greets
-     * it. A peer that has not said which directory it has may have any.
+     * Returns whether to drop all messages of this peer except handshakes. Its claim may be old, so the caller sends it
+     * a handshake. An unknown storage id counts as a wrong one.
      */
     public boolean fences(int row) {
         if (core.belonging().isSecondFounding()) {
@@ -247,9 +249,9 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether this peer is not to be heard as a candidate or a leader, so the caller greets it. One that is no
-     * member must show a newer configuration than the committed one, or be the directory that this one names. The
-     * present leader may be handing over after its own removal.
+     * Returns whether to ignore this peer as candidate or leader; the caller then sends it a handshake. A peer outside
+     * the newest membership must be listed in the committed one, or show a newer one. The present leader is exempt,
+     * since it may be handing over after its own removal.
      */
     public boolean mayNotLead(int row) {
         if (isRivalFounder(row)) {
@@ -266,8 +268,8 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether this peer founded a group under an id for which this log knows only other directories. A founder
-     * is the first with its id, so the index of its configuration says nothing, and this log need not be committed.
+     * Returns whether this peer is a founder for whose id this log lists only other storage ids. A founder is the first
+     * directory with its id, so even an uncommitted entry here proves another founding.
      */
     public boolean isRivalFounder(int row) {
         final Claim claim = claims[row];
@@ -276,14 +278,14 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether this peer's entries are to reach the core all the same. The only voter takes none, and learns
-     * from them of a founding that is beyond its first level.
+     * Returns whether the core gets this peer's entries despite {@link #mayNotLead}. A sole voter appends none of them,
+     * but learns from them of another founding that is above level 1.
      */
     public boolean mayProveAnotherFounding(int row) {
         return core.role() == Role.LEADER && core.voterRows() == 0 && claims[row] != null && claims[row].wasNamed();
     }
 
-    /** Returns whether a committed configuration has removed this peer, and it holds no newer one. */
+    /** Returns whether a committed membership has removed this peer, and it holds no newer one. */
     boolean isRemoved(int row) {
         final Claim claim = claims[row];
         final long index = configurations.committedIndex(core.commitIndex());
@@ -294,7 +296,7 @@ public final class StorageFence implements Rows.Table {
             && !((Members) configurations.newest()).isMember(links.id(row));
     }
 
-    /** Returns whether this node's configuration names that very directory, which thus shares its history. */
+    /** Returns whether the newest membership lists this storage id for the peer, which proves a common history. */
     boolean isListed(int peer, long store) {
         return configurations.newest().knowsStoreOf(peer) && configurations.newest().isStoreOf(peer, store);
     }

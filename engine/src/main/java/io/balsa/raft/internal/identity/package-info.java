@@ -1,45 +1,52 @@
 /**
- * Decides which directory is which member.
+ * Decides which directory is which member, by the handshake. docs/glossary.md defines the terms.
  *
- * <p>{@code PeerAddresses} holds where each peer is, and {@code Credentials}
- * whether its word counts. {@code StorageFence} shuts out directories that have had their time.
- * {@code HandshakeTimers} sends handshakes and {@code HandshakeReceiver} reads them.
+ * <p>{@code HandshakeTimers} sends handshakes, {@code Introduction} fills them, and {@code HandshakeReceiver} reads
+ * them. {@code PeerAddresses} keeps each peer's address, and {@code Credentials} decides whether its votes and
+ * acknowledgements count. {@code StorageFence} fences storage that was removed or replaced. On the leader,
+ * {@code Registrar} records storage ids and addresses in the membership, and {@code Upgrades} decides on the level.
  *
  * <h2>Reasons</h2>
  * <ul>
  * <li>A handshake names the leader and its address, so a new or wiped server needs to reach only one member. The answer
  * to a refused handshake names no incarnation; otherwise two servers misled by late ones would refuse each other for
  * ever.
- * <li>Only peers can detect an older copy of a directory. A start does not wait for all of them, because one dead node
- * would then keep another from voting.
+ * <li>Only peers can detect an older copy of a directory. A start does not wait for all of them, because one dead
+ * member would then keep another from voting.
  * </ul>
  *
  * <h2>Directories that are out</h2>
- * A directory is <i>out</i> once a committed membership, no older than its own, lacks its id or gives the id to another
- * directory. Each member judges that from handshakes, and a member that lags judges nobody out. It hears a removed
- * directory neither as candidate nor as leader. It drops all messages of a replaced one and sends it no entries, so
- * that log stays the evidence at every start. A rebuilt directory keeps a mark once its naming is committed. The mark
- * outlasts a crash in either durability mode, and goes when the directory's own log gives the id to another one.
- *
- * <p>Where a crash or a compaction has taken the proof, no node is stopped:
+ * A directory gets a random <i>storage id</i> when it is formatted. Its <i>naming</i> is the membership entry that
+ * first lists that id. It is <i>out</i> once a committed membership, at least as new as its own, lacks its member or
+ * lists another storage id for it. Each member judges that from handshakes; one that lags fences no peer.
  * <ul>
- * <li>A directory whose naming may have been truncated can be the successor of the one that is listed. It is not heard
- * while that one serves. Otherwise it is sent the log or a snapshot, and gets the seat after six election timeouts in
- * which the listed directory has not greeted the leader.
- * <li>A founder is the first directory with its id. A member whose log, committed or not, lists only others for that id
- * does not hear it as candidate or leader, unless a listed member with a newer membership follows it.
+ * <li>A removed directory is ignored as candidate and as leader.
+ * <li>A replaced directory is ignored altogether. It is sent no entries, so its log proves the case at every start.
+ * <li>A rebuilt directory stores a mark once its naming is committed. The mark survives a crash in either durability
+ * mode, and goes when the directory's own log lists another storage id.
  * </ul>
  *
- * <p>A node takes itself for out by its own log, or on the word of a directory that its log names. A founding whose log
- * names no other directory believes any member, and then follows nobody: two foundings reuse terms and indexes, so Log
- * Matching fails between them. For the same reason such a sole voter stops when another leader calls it. Its log holds
- * no evidence, so the storage keeps this verdict.
+ * <p>A crash or a compaction can destroy the proof. No member is stopped then:
+ * <ul>
+ * <li>A directory whose naming may have been truncated can be the successor of the listed one. It is ignored while the
+ * listed one is active. Otherwise it is sent the log or a snapshot, and is named after six election timeouts without a
+ * handshake from the listed one to the leader.
+ * <li>A founder is the first directory of its member. If a log, committed or not, lists only other storage ids for
+ * that member, the founder is ignored as candidate and as leader. The exception is one that a listed member with a
+ * newer membership follows.
+ * </ul>
  *
- * <p>A compacted log counts as grown unless its directory founded the group alone, or it still begins with the
- * membership of a restore, which names no directory. Two foundings that have both grown cannot tell which was first,
- * and neither believes the other's verdict. They are not kept apart if an operator adds a member of one to the other:
- * it may follow that leader, and then stops at the first conflict with a committed entry.
+ * <h2>Second foundings</h2>
+ * A member learns that it is out from its own log, or from a directory that its log lists. A founding whose log lists
+ * no other directory has not <i>grown</i>. It accepts that notice from any member, and then follows no leader: two
+ * foundings reuse terms and indexes, so Log Matching fails between them. For the same reason such a sole voter stops
+ * when another leader sends it entries. Its log cannot show any of this, so the storage keeps a mark.
  *
- * <p>docs/operations.md lists the cases in which a node that is out is not told.
+ * <p>A compacted log counts as grown, unless its directory founded the group alone or it still begins with the
+ * membership of a restore, which lists no storage id. Two grown foundings cannot tell which was first, and ignore each
+ * other's notices. If an operator adds a member of one to the other, it may follow that leader, and then stops at the
+ * first conflict with a committed entry.
+ *
+ * <p>docs/operations.md lists the cases in which a member that is out is not told.
  */
 package io.balsa.raft.internal.identity;

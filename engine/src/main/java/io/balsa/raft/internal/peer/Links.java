@@ -5,25 +5,23 @@ import java.util.Arrays;
 import io.balsa.raft.core.Rows;
 
 /**
- * Which run of which process is at the other end, one row per peer. A frame names the run it comes from and the run it
- * is meant for, so that a message from before a restart, of either side, is told apart and dropped: a network may keep
- * one for seconds.
+ * Tracks each peer's incarnation. A frame names the incarnations of its sender and its receiver, so one from before a
+ * restart of either side is dropped: a network may keep a frame for seconds.
  *
- * <p>A run is learnt from its {@code Hello}. Before the first one, a frame that names our present run tells it as well,
- * since its sender has heard us; after it only the next one does, because a frame does not say which store it is of: a
- * late one from before a server was wiped would look like a newer run.
+ * <p>The handshake tells the incarnation. Before the first handshake, so does any frame that names this member's
+ * present incarnation. Afterwards only a handshake does, because other frames lack the storage id: a late one from
+ * before a wipe would look like a newer incarnation.
  *
- * <p>It is remembered, too, what the store at the other end has promised: the highest term it spoke in, and how much of
- * the log it said it held durably in that term. A later run that kept less is one of an older copy, and has forgotten
- * votes or entries: its frames fit no more, so that none of its votes is counted here, and it is told. Terms never
- * fall, and within one term nothing that was acknowledged is cut off, so no other run is taken for that. A server that
- * was told nothing in those runs, or has been restarted since, cannot tell; what a copy grants before it hears from one
- * that can is granted.
+ * <p>It also tracks each peer's promises: its highest term, and the durable index that it reported in that term. A
+ * later incarnation that recovered less runs on an older copy of the directory, and has forgotten votes or entries. Its
+ * frames are dropped, and it is told. There are no false alarms, since terms never fall and acknowledged entries stay
+ * within their term. A member that missed those promises, or has restarted since, cannot detect the copy; votes that
+ * the copy grants before its detection count.
  */
 public final class Links implements Rows.Table {
-    /** No run has been heard yet. */
+    /** In place of an incarnation or a storage id that is not known yet. */
     public static final long UNKNOWN = 0;
-    /** For a term or an index kept: the store knows that it lost something, and does not count. */
+    /** In place of a recovered term or index: the peer knows that it lost data, and does not count. */
     public static final long NO_CLAIM = Long.MAX_VALUE;
 
     public final String[] advertised = new String[Rows.MAX];
@@ -87,22 +85,22 @@ public final class Links implements Rows.Table {
         return boot[row];
     }
 
-    /** The store whose run that is, {@link #UNKNOWN} before its first greeting. */
+    /** Returns this peer's storage id; {@link #UNKNOWN} before its first handshake. */
     public long storeId(int row) {
         return storeId[row];
     }
 
-    /** Whether it makes sense to say anything but a greeting to this peer. */
+    /** Returns whether this peer can be sent other messages than handshakes. */
     public boolean isKnown(int row) {
         return boot[row] != UNKNOWN && !olderCopy[row];
     }
 
-    /** Whether the present run has kept less than its store once promised. */
+    /** Returns whether this peer has recovered less than it once promised. */
     public boolean isOlderCopy(int row) {
         return olderCopy[row];
     }
 
-    /** Of the path to this peer, 0 if unknown. */
+    /** Returns the round trip to this peer; 0 if unknown. */
     public long roundTripNs(int row) {
         return roundTripNs[row];
     }
@@ -111,7 +109,7 @@ public final class Links implements Rows.Table {
         roundTripNs[row] = measuredNs;
     }
 
-    /** This peer has spoken to our present run, so it hears us. */
+    /** Notes a frame to this member's present incarnation, which proves that the peer hears it. */
     public void heard(int row, long nowNs) {
         heardNs[row] = nowNs;
     }
@@ -120,12 +118,12 @@ public final class Links implements Rows.Table {
         return heardNs[row];
     }
 
-    /** Whether this peer has not spoken to our present run for {@code timeoutNs}, though it may greet any run. */
+    /** Returns whether this peer has sent nothing to this member's present incarnation for {@code timeoutNs}. */
     public boolean isSilent(int row, long timeoutNs, long nowNs) {
         return nowNs - heardNs[row] >= timeoutNs;
     }
 
-    /** The present run of this peer says it is in {@code term}, and holds our log or its own durably up to there. */
+    /** Records that this peer is in {@code term}, and that its log is durable up to that index. */
     public void promises(int row, long term, long durableIndex) {
         if (term > promisedTerm[row]) {
             promisedTerm[row] = term;
@@ -135,12 +133,12 @@ public final class Links implements Rows.Table {
         }
     }
 
-    /** Up to where this peer has said in this term that its log is durable; 0 if it has said nothing. */
+    /** Returns the durable index that this peer has reported in this term; 0 for none. */
     public long promisedIndex(int row, long term) {
         return promisedTerm[row] == term ? promisedIndex[row] : 0;
     }
 
-    /** Whether a message from run {@code fromBoot} to run {@code toBoot} belongs to the present. May learn the run. */
+    /** Returns whether a frame names both present incarnations. May learn the sender's. */
     public boolean fits(int row, long fromBoot, long toBoot) {
         if (toBoot != ownBoot) {
             return false;
@@ -152,11 +150,11 @@ public final class Links implements Rows.Table {
     }
 
     /**
-     * Learns which run and store is at the other end, and whether it is an older copy.
+     * Learns the peer's incarnation and storage id, and whether it is an older copy.
      *
-     * @param keptTerm,keptIndex the term that the store was in, and the index at which its log ended, when this run
-     *                           opened it; {@link #NO_CLAIM} for what it knows that it lost
-     * @return whether the greeting was news or repeats what we know; false for one from a former run
+     * @param keptTerm,keptIndex the term and the last index that the peer recovered at its start; {@link #NO_CLAIM} for
+     *                           what it knows to be lost
+     * @return false for a handshake from or to a former incarnation
      */
     public boolean onHello(int row, long fromBoot, long toBoot, long fromStore, long keptTerm, long keptIndex,
                            String says) {
@@ -164,7 +162,7 @@ public final class Links implements Rows.Table {
         if (toFormerRun || isFormerRun(row, fromBoot, fromStore)) {
             return false;
         }
-        if (fromBoot != boot[row]) { // what this very run has promised since, it need not have kept when it began
+        if (fromBoot != boot[row]) { // only the promises of former incarnations must have been recovered
             if (fromStore != storeId[row] || keptTerm == NO_CLAIM) {
                 promisedTerm[row] = 0;
                 promisedIndex[row] = 0;
@@ -179,38 +177,38 @@ public final class Links implements Rows.Table {
         return true;
     }
 
-    /** Whether a later run of this store is known. Another store under the same id is a wiped or replaced server. */
+    /** Returns whether a later incarnation with this storage id is known. Another id means a wipe or a replacement. */
     public boolean isFormerRun(int row, long fromBoot, long fromStore) {
         return fromStore == storeId[row] && isNoLaterRun(fromBoot, boot[row]);
     }
 
     /**
-     * Whether {@code boot} is not a later run of the same store than {@code known}. Two different runs that count alike
-     * are those of two copies of one directory.
+     * Returns whether {@code boot} differs from {@code known} without being later. Two incarnations with the same count
+     * run on two copies of one directory.
      */
     public static boolean isNoLaterRun(long boot, long known) {
         return boot != known && boot >>> 32 <= known >>> 32;
     }
 
     /**
-     * Whether to greet this peer now: at intervals, until it greets our present run by name. Only then it has compared
-     * this run with what it remembers of us.
+     * Returns whether to send this peer a handshake now: at intervals, until its own names this member's present
+     * incarnation. Only then has it compared that incarnation with the promises that it remembers.
      */
     public boolean handshakeIsDue(int row, long nowNs) {
         return !answered[row] && mayHandshake(row, nowNs);
     }
 
-    /** This peer is to be greeted until it answers. */
+    /** Repeats the handshake with this peer until it answers. */
     public void repeatHandshake(int row) {
         answered[row] = false;
     }
 
-    /** What this node says of itself has changed: all peers are to hear it. */
+    /** Repeats the handshake with all peers, since its content has changed. */
     public void repeatHandshake() {
         Arrays.fill(answered, false);
     }
 
-    /** When {@link #handshakeIsDue} for some peer. */
+    /** Returns when the next handshake is due. */
     public long handshakeDueNs() {
         long dueNs = Long.MAX_VALUE;
         for (int row = 0; row < rows.count(); row++) {
@@ -219,7 +217,7 @@ public final class Links implements Rows.Table {
         return dueNs;
     }
 
-    /** HandshakeReceiver to one peer are spaced out; true means that one goes out now. */
+    /** Limits the rate of handshakes to one peer; true means that the caller sends one now. */
     public boolean mayHandshake(int row, long nowNs) {
         if (nowNs < nextHandshakeNs(row)) {
             return false;

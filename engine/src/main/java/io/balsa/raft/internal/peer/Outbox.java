@@ -44,10 +44,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Outbox implements Rows.Table {
     /** Writes what this member says of itself in a handshake. */
     public interface HandshakeWriter {
-        /** Adds them to a greeting for the peer in this row, {@code advertised} among them. */
+        /** Writes the fields for the peer in this row, {@code advertised} among them. */
         void writeTo(HelloEncoder hello, int row, String advertised);
 
-        /** Returns the flags of a greeting that change while the node runs. */
+        /** Returns the flags of a handshake that change while the node runs. */
         default long flags() {
             return 0;
         }
@@ -163,7 +163,7 @@ public final class Outbox implements Rows.Table {
         sendHandshake(row, answer);
     }
 
-    /** As {@link #hello}, but to whatever run is there: for a peer that may not be in the one we know. */
+    /** Sends a handshake to any incarnation, for a peer that may have restarted. */
     public void helloToAnyRun(int row) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(Links.UNKNOWN);
         sendHandshake(row, false);
@@ -198,7 +198,7 @@ public final class Outbox implements Rows.Table {
         voter = does;
     }
 
-    /** Says this of itself from here on, in greetings, and how much of its log counts. */
+    /** Sets the source of the handshakes' content, and that of the durable index. */
     public void introduceItself(HandshakeWriter writer, LongSupplier itsDurableIndex) {
         introduction = writer;
         durableIndex = itsDurableIndex;
@@ -468,7 +468,7 @@ public final class Outbox implements Rows.Table {
             entry.leaderTerm = term;
             log.read(prevLogIndex + 1, prevLogIndex + 1, beginParts);
         }
-        // Whoever asks again for an entry that has left, or was cut off, gets it from its first part.
+        // An entry that has left, or was cut off, is sent again from its first part.
         entry.index = partsCode == Transport.BACK_PRESSURED ? prevLogIndex + 1 : 0;
         if (partsCode == Transport.ACCEPTED) {
             packed = prevLogIndex + 1;

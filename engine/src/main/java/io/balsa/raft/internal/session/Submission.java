@@ -161,7 +161,7 @@ public final class Submission<T> {
 
     /** Waits for the outcome, in the caller's thread. */
     public SubmitOutcome<T> await(Alarm alarm, Supplier<SubmitOutcome.Reason> obstacle) {
-        waiter = Thread.currentThread(); // before the first look: the loop either sees it, or has answered
+        waiter = Thread.currentThread(); // before the first check: the loop either sees it, or has answered
         final long startNs = System.nanoTime();
         final Alarm.Sleeper sleeper = alarm.enter(timeoutNs);
         for (boolean isFirst = true; !outcome.isDone(); isFirst = false) {
@@ -204,7 +204,7 @@ public final class Submission<T> {
         }
     }
 
-    /** Looks again first, since starting a worker may have used up the wake-up. */
+    /** Checks the outcome first, since starting a worker may have used up the wake-up. */
     private void parkUnlessDone(long nanos) {
         if (!outcome.isDone()) {
             LockSupport.parkNanos(this, nanos);

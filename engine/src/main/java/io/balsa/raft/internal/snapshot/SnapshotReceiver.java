@@ -42,11 +42,11 @@ public final class SnapshotReceiver {
     private long wantedTerm;
     /** The present one: what comes of earlier ones, even at the same snapshot, is of no interest any more. */
     private long attempt;
-    /** Null until the store is ready for it, and again once all its bytes are there. */
+    /** Null until the snapshot store is ready for it, and again once all its bytes are there. */
     private SnapshotStore.Receiving incoming;
     private int senderId;
     private long received;
-    /** How much of that the store has taken: the rest is in the buffers here. */
+    /** How much of that the snapshot store has taken: the rest is in the buffers here. */
     private long written;
     private final UnwrittenBytes unwritten = new UnwrittenBytes();
     /** What the last answer said. */
@@ -110,7 +110,7 @@ public final class SnapshotReceiver {
         return wanted != null && term == wantedTerm && snapshot.index() < wanted.index();
     }
 
-    /** The store goes on with what it has of it, or begins anew and forgets any other. */
+    /** The snapshot store goes on with what it has of it, or begins anew and forgets any other. */
     private void begin(Snapshot snapshot, long term) {
         final long thisAttempt = ++attempt;
         wanted = snapshot;

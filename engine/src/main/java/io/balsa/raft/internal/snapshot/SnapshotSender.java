@@ -74,7 +74,7 @@ public final class SnapshotSender implements Rows.Table {
         private final SnapshotBlocks blocks;
         private Step step = Step.TO_ASK;
         private boolean wasAnswered;
-        /** The run of the follower that was last asked. */
+        /** The incarnation of the follower that was last asked. */
         private long boot;
         /** The follower wants this byte next: all before it is there, written or about to be. */
         private long wanted;

@@ -9,7 +9,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
 
-/** A configuration of the core, with all that its entry says beside. */
+/** Presents a {@link Membership} to the core as its configuration. */
 public final class Members implements Configuration {
     private final Membership membership;
     private final int[] voters;
@@ -25,7 +25,7 @@ public final class Members implements Configuration {
         learners = those(member -> !member.votes() && !member.voted() && !member.willVote());
     }
 
-    /** Those that a group was founded with: addresses and directories are known to whoever started it. */
+    /** Returns the founding members, without addresses and storage ids. */
     public static Members founding(Iterable<Integer> ids) {
         final Stream.Builder<Member> members = Stream.builder();
         ids.forEach(id -> members.add(new Member(id, true, false, false, Membership.ANY_STORE, "")));
@@ -44,7 +44,7 @@ public final class Members implements Configuration {
         return membership.level();
     }
 
-    /** The directory that counts for this server, {@link Membership#ANY_STORE} where any does. */
+    /** Returns the storage id listed for this server; {@link Membership#ANY_STORE} if any counts. */
     public long storeOf(int server) {
         final List<Member> members = membership.members();
         for (int i = 0; i < members.size(); i++) { // no Optional, no iterator: the loop asks in every cycle
@@ -55,12 +55,12 @@ public final class Members implements Configuration {
         return Membership.ANY_STORE;
     }
 
-    /** Whether it decides now, alone or with those before. */
+    /** Returns whether this server is a voter, in a joint phase of either set. */
     public boolean isVoter(int server) {
         return membership.find(server).filter(member -> member.votes() || member.voted()).isPresent();
     }
 
-    /** Whether it names nobody: that of a newcomer, which has not heard of the group yet. */
+    /** Returns whether this is the empty membership of a newcomer that has not heard from the group. */
     public boolean isEmpty() {
         return membership.members().isEmpty();
     }

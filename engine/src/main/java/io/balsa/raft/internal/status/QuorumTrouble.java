@@ -11,9 +11,9 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.spi.Durability;
 
 /**
- * Why this node cannot help to form a quorum, where an operator must do something about it: too many members ended
- * without a clean stop under {@link Durability#MEMORY_QUORUM}, a member's entries count at another time than here,
- * members were told different members, or the group was founded twice.
+ * Explains why this member cannot help to form a quorum, if an operator must act: too many members ended without a
+ * clean stop under {@link Durability#MEMORY_QUORUM}, members differ in their durability or in their founding members,
+ * or the group was founded twice.
  */
 public final class QuorumTrouble implements Rows.Table {
     private static final int NO_STRANGER = -1;
@@ -36,7 +36,7 @@ public final class QuorumTrouble implements Rows.Table {
     private final boolean[] willRecover = new boolean[Rows.MAX];
     private final boolean[] differs = new boolean[Rows.MAX];
     private final long settleNs;
-    /** The last one of the group that speaks to this node and is none of its members; {@link #NO_STRANGER} before. */
+    /** The last sender that names this group and is no member; {@link #NO_STRANGER} for none. */
     private int stranger = NO_STRANGER;
     private long strangerNs;
     /** Whether that one has a member's id, and has founded the group in another directory. */
@@ -50,7 +50,7 @@ public final class QuorumTrouble implements Rows.Table {
      * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
      * @param isMajority as {@link io.balsa.raft.core.RaftCore#isMajority}
      * @param recovers   whether this node was told to go on without what may be lost
-     * @param settleNs what others said some time ago may not be so any more: they get so long to say it again
+     * @param settleNs   how long a trouble must last, since the peers' last handshakes may be outdated
      */
     public QuorumTrouble(Rows rows, LongSupplier voterRows, LongPredicate isMajority, Durability durability,
                          boolean recovers, long settleNs) {
@@ -71,7 +71,7 @@ public final class QuorumTrouble implements Rows.Table {
         differs[row] = false;
     }
 
-    /** A member has greeted this one. */
+    /** Records a member's handshake. */
     public void onMember(int row, boolean itVotes, boolean itRecovers) {
         heard[row] = true;
         votes[row] = itVotes;
@@ -79,19 +79,19 @@ public final class QuorumTrouble implements Rows.Table {
         differs[row] = false;
     }
 
-    /** A member whose entries count at another time: nothing else that it says is heard. */
+    /** Notes a member of another durability, whose other messages are dropped. */
     public void onOtherDurability(int row) {
         differs[row] = true;
     }
 
-    /** A node of this group that is none of the members here has spoken to this one. */
+    /** Notes a sender that names this group and is no member. */
     public void onStranger(int nodeId, long nowNs) {
         stranger = nodeId;
         strangerNs = nowNs;
         isRivalFounder = false;
     }
 
-    /** A founder wants to lead this node, whose log knows another directory for its id. */
+    /** Notes a founder that tries to lead, for whose id this log lists another storage id. */
     public void onRivalFounder(int nodeId, long nowNs) {
         onStranger(nodeId, nowNs);
         isRivalFounder = true;
@@ -125,7 +125,7 @@ public final class QuorumTrouble implements Rows.Table {
         worthTelling = words.orElse(null);
     }
 
-    /** Whether the others are to be asked how they are. */
+    /** Returns whether to repeat the handshakes, in order to confirm a trouble. */
     public boolean isSuspected() {
         return suspected;
     }
@@ -184,12 +184,12 @@ public final class QuorumTrouble implements Rows.Table {
         return String.join(", ", ids);
     }
 
-    /** What an operator should hear. */
+    /** Returns the explanation for an operator. */
     public Optional<String> words() {
         return words;
     }
 
-    /** The same, null if there is none. Any thread. */
+    /** Returns the explanation, or null if there is none. Any thread. */
     public String worthTelling() {
         return worthTelling;
     }

@@ -15,10 +15,10 @@ import io.balsa.raft.spi.Durations;
 import org.HdrHistogram.Histogram;
 
 /**
- * Where the microseconds of a commit go. One command at a time is followed on its way, and the next one that is offered
- * once its way has ended: that costs a few looks at the clock for each, none for the commands in between, and no
- * allocation. Figures are of windows of ten seconds, or since a {@link #restart}; belongs to the loop, except where it
- * says otherwise.
+ * Times the stages of a commit. One command at a time is followed on its way, and the next one that is offered once its
+ * way has ended: that costs a few readings of the clock for each, none for the commands in between, and no allocation.
+ * Figures are of windows of ten seconds, or since a {@link #restart}; belongs to the loop, except where it says
+ * otherwise.
  */
 public final class Stages {
     private static final long WINDOW_NS = 10_000_000_000L;

@@ -28,7 +28,7 @@ public final class FutureThreads implements Executor {
     private static final long IDLE_SECONDS = 10;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** A thread that waits for a socket counts as runnable, too, so the patience with such threads has a limit. */
+    /** A thread that waits for a socket counts as runnable, too, so the wait for such threads has a limit. */
     private static final int MOST_STALLS = 10;
 
     private final ThreadFactory factory;
@@ -41,7 +41,7 @@ public final class FutureThreads implements Executor {
     private final AtomicBoolean called = new AtomicBoolean();
     private final SynchronousQueue<Boolean> idle = new SynchronousQueue<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    /** Threads that will look at {@link #tasks} again. */
+    /** Threads that will poll {@link #tasks} again. */
     private final AtomicInteger living = new AtomicInteger();
     /** Those of them that run tasks. */
     private final AtomicInteger busy = new AtomicInteger();

@@ -11,7 +11,7 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Lets the loop thread sleep when a cycle found nothing to do: until a frame comes, somebody hands something over, or a
- * timer is due. A loop that looked around instead would take the processor from those whom it waits for.
+ * timer is due. A loop that spun instead would take the processor from those whom it waits for.
  *
  * <pre>
  *   AWAKE    a cycle runs

@@ -6,20 +6,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who owns the loop while the state machine is being called. A call may last; so the thread that makes it says so
- * before, and a thread that watches may then take the loop, and all of the node with it, away from the call. Whoever
- * comes out of a call and finds the loop gone leaves what came of the call to the new owner and touches nothing more.
+ * Lets the watcher thread take over the loop during a slow call of the state machine. The owner announces each call. If
+ * it finds the loop taken when the call returns, it leaves the result to the new owner and touches nothing else.
  *
  * <pre>
  *   n &gt; 0   the owner is inside its call n: the loop may be taken
  *   FREE    the owner is at its own work
  *   AWAY    taken; its former owner is still inside the call
- *   BACK    the call has returned: what came of it waits for the owner
+ *   BACK    the call has returned: its result waits for the owner
  * </pre>
  *
  * <p>Each step publishes what was written before it, hence the loop's state needs no lock, and what one call wrote the
- * next one sees, whatever threads make them. Calls come in batches: a call costs one compare-and-set, and
- * waking the thread that watches is paid once for the batch.
+ * next one sees, whatever threads make them. Calls come in batches: a call costs one compare-and-set, and waking the
+ * watcher is paid once for the batch.
  */
 public final class LoopOwner {
     /** No call to take the loop from. */
@@ -32,14 +31,14 @@ public final class LoopOwner {
     private volatile @Nullable Thread resting;
     private volatile boolean watched;
     private volatile boolean inBatch;
-    /** Only the thread that watches writes it. */
+    /** Only the watcher writes it. */
     private volatile int polls;
 
     // ---- the thread that calls the state machine -------------------------------------------------------------------
 
-    /** Calls follow, so the thread that watches must stay up until {@link #endBatch}. The owner only. */
+    /** Announces calls, so that the watcher stays awake until {@link #endBatch}. The owner only. */
     public void beginBatch() {
-        inBatch = true; // a full fence: who watches says that it rests and then looks here
+        inBatch = true; // a full fence: the watcher sets resting, and then reads this
         final Thread watching = resting;
         if (watching != null) {
             resting = null;
@@ -52,12 +51,12 @@ public final class LoopOwner {
         state.setRelease(++calls);
     }
 
-    /** The call is over. Returns false when the loop was taken meanwhile: then leave the result and {@link #leave}. */
+    /** Ends the call. Returns false if the loop was taken meanwhile: store the result, and {@link #leave}. */
     public boolean keeps() {
         return state.compareAndSet(calls, FREE);
     }
 
-    /** The result lies ready; the calling thread has nothing more to do with the loop. */
+    /** Publishes the result; the calling thread has no further part in the loop. */
     public void leave() {
         state.set(BACK);
     }
@@ -84,12 +83,12 @@ public final class LoopOwner {
         return state.get() == BACK;
     }
 
-    /** The owner takes over what came of the call that is {@link #isBack() back}. */
+    /** Takes the result of the call that is {@link #isBack() back}. The owner only. */
     public void pickUp() {
         state.setRelease(FREE);
     }
 
-    // ---- the thread that watches -----------------------------------------------------------------------------------
+    // ---- the watcher -----------------------------------------------------------------------------------------------
 
     /** Promises that every call which lasts while the process runs is taken. */
     public void watch() {

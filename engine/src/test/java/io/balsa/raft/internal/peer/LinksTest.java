@@ -32,7 +32,7 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("before anything is heard nobody is known, and everybody is greeted, at intervals")
+    @DisplayName("before anything is heard nobody is known, and all get handshakes, at intervals")
     void beforeAnythingIsHeardNobodyIsKnown() {
         assertFalse(links.isKnown(0));
         assertTrue(links.handshakeIsDue(0, 0));
@@ -42,7 +42,7 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("a greeting is believed, and ends ours if it is meant for our present run")
+    @DisplayName("a handshake is believed, and ends ours if it is meant for our present run")
     void aHandshakeIsBelieved() {
         assertTrue(hello(run(7), Links.UNKNOWN, STORE));
         assertTrue(links.isKnown(0));
@@ -73,15 +73,15 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("before its greeting a run is learnt from a frame that names ours")
+    @DisplayName("before its handshake a run is learnt from a frame that names ours")
     void beforeItsHandshakeARunIsLearntFromAFrame() {
         assertTrue(links.fits(0, run(7), OURS));
         assertTrue(links.isKnown(0));
-        assertTrue(links.handshakeIsDue(0, 0), "it has still to greet us: only that names its store");
+        assertTrue(links.handshakeIsDue(0, 0), "only its handshake names its storage id");
     }
 
     @Test
-    @DisplayName("a restarted peer is believed when it greets, not before")
+    @DisplayName("a restarted peer is believed after its handshake, not before")
     void aRestartedPeerIsBelievedAfterItsHandshake() {
         hello(run(7), OURS, STORE);
         assertFalse(links.fits(0, run(8), OURS));
@@ -110,7 +110,7 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("a late greeting from before a peer was wiped is undone by its next one")
+    @DisplayName("a late handshake from before a peer was wiped is undone by its next one")
     void aLateHandshakeFromBeforeAPeerWasWipedIsUndone() {
         hello(run(1), Links.UNKNOWN, OTHER_STORE);
         hello(run(8), Links.UNKNOWN, STORE);
@@ -198,7 +198,7 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("an older copy is greeted until it knows")
+    @DisplayName("an older copy gets handshakes until it knows")
     void anOlderCopyGetsHandshakesUntilItKnows() {
         hello(run(7), Links.UNKNOWN, STORE, 1, 0);
         links.promises(0, 5, 200);
