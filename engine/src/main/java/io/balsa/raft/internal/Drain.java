@@ -17,11 +17,12 @@ public final class Drain {
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
     private volatile boolean begun;
 
-    Drain(Proposals<?> proposals, Submissions submissions, Streams streams, Changes changes) {
-        this.streams = streams;
-        this.changes = changes;
-        this.proposals = proposals;
-        this.submissions = submissions;
+    /** Takes null as {@code sessions} where the state machine has none. */
+    Drain(CallParts<?> calls, SessionParts<?> sessions) {
+        proposals = calls.proposals;
+        changes = calls.changes;
+        submissions = sessions == null ? null : sessions.submissions;
+        streams = sessions == null ? null : sessions.streams;
     }
 
     /** Returns a future of the caller's own, which also completes when the node ends. Any thread. */

@@ -46,6 +46,10 @@ public final class DutyCycle {
     private final Wiring<?> parts;
     private final RaftCore core;
     private final RaftLog log;
+    private final PeerParts peers;
+    private final Applier<?> applier;
+    /** Null where the state machine has no sessions. */
+    private final SessionParts<?> sessions;
     private final LoopForces forces;
     private final long heartbeatNs;
     private final boolean countsInMemory;
@@ -63,6 +67,9 @@ public final class DutyCycle {
         this.parts = parts;
         core = parts.core;
         log = parts.log;
+        peers = parts.peers;
+        applier = parts.state.applier;
+        sessions = parts.sessions;
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
         forces = new LoopForces(log, parts.loopOwner, heartbeatNs, System::nanoTime);
         countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
@@ -81,7 +88,7 @@ public final class DutyCycle {
     /** Returns how long the log grows between two compactions: what is kept, and what calls for the next one. */
     private long expectedLogBytes() {
         final long everyBytes =
-            parts.checkpoints == null ? parts.config.snapshotEveryBytes() : parts.checkpoints.everyBytes();
+            parts.state.checkpoints == null ? parts.config.snapshotEveryBytes() : parts.state.checkpoints.everyBytes();
         return everyBytes + Math.min(parts.config.keepLogBytes(), Long.MAX_VALUE - everyBytes);
     }
 
@@ -98,34 +105,34 @@ public final class DutyCycle {
         parts.nowNs = nowNs;
         parts.events.at(nowNs);
         parts.inbox.at(nowNs);
-        parts.backlog.poll(nowNs, core.commitIndex(), parts.applier.appliedIndex());
+        parts.calls.backlog.poll(nowNs, core.commitIndex(), applier.appliedIndex());
         parts.looks.at(nowNs);
-        parts.reads.at(nowNs, parts.applier.appliedIndex());
-        parts.outbox.hasApplied(parts.applier.appliedIndex());
-        parts.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
+        parts.reads.at(nowNs, applier.appliedIndex());
+        peers.outbox.hasApplied(applier.appliedIndex());
+        peers.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
         int work = parts.transport.doWork();
         work += log.pollPersisted(onPersisted);
-        work += parts.offLoop.deliver();
+        work += parts.state.offLoop.deliver();
         pollDisk(nowNs);
         log.beginBatch();
         // more than arrive, so that the queue empties
-        work += parts.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
+        work += peers.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
         do {
             work += parts.transport.poll(parts.inbox, FRAMES_PER_CYCLE);
-        } while (parts.forwarded != null && parts.forwarded.expectsMore(FRAMES_PER_CYCLE));
+        } while (sessions != null && sessions.forwarded.expectsMore(FRAMES_PER_CYCLE));
         markSecondFounding();
         keepNaming();
         work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
-        parts.proposals.publishWait(parts.backlog.entryNs());
-        if (parts.submissions != null) {
-            work += parts.streams.doWork(nowNs) + parts.submissions.doWork(nowNs) + parts.forwarded.append();
+        parts.proposals.publishWait(parts.calls.backlog.entryNs());
+        if (sessions != null) {
+            work += sessions.streams.doWork(nowNs) + sessions.submissions.doWork(nowNs) + sessions.forwarded.append();
         }
         if (countsInMemory) {
             work += countWhatWasAppended();
         }
-        parts.handshakeTimers.sendDue(nowNs);
+        parts.identity.timers.sendDue(nowNs);
         parts.changes.poll(nowNs);
-        parts.peerChanges.tell();
+        parts.calls.peerChanges.tell();
         parts.handOvers.poll(nowNs);
         parts.drain.poll();
         parts.reads.poll();
@@ -136,7 +143,7 @@ public final class DutyCycle {
             parts.attendance.poll(core.role() == Role.LEADER, parts.newestMembers(), nowNs);
         }
         work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
-        if (parts.outbox.hasSpoken()) {
+        if (peers.outbox.hasSpoken()) {
             work += parts.transport.doWork(); // messages leave before the state machine takes its time
             parts.stages.sent();
         }
@@ -146,17 +153,17 @@ public final class DutyCycle {
             log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
         }
         parts.events.members(parts.configurations, core.commitIndex());
-        final int applied = parts.applier.doWork();
+        final int applied = applier.doWork();
         if (applied == LOOP_IS_GONE) {
             return LOOP_IS_GONE;
         }
-        parts.events.ready(parts.applier.appliedTerm());
-        return work + applied + parts.reads.serve(parts.applier.appliedIndex()) + parts.feeds.doWork(nowNs);
+        parts.events.ready(applier.appliedTerm());
+        return work + applied + parts.reads.serve(applier.appliedIndex()) + parts.feeds.doWork(nowNs);
     }
 
     /** Answers to a leader's earlier entries must not wait for the force of later ones. */
     private boolean isIdle() {
-        return core.commitIndex() - parts.applier.appliedIndex() <= FEW_ENTRIES
+        return core.commitIndex() - applier.appliedIndex() <= FEW_ENTRIES
             && (core.role() != Role.LEADER || core.commitIndex() >= core.persistedIndex());
     }
 
@@ -219,27 +226,27 @@ public final class DutyCycle {
             final boolean full = room == RaftLog.Room.DISK_FULL;
             core.onDiskFull(full, nowNs);
             core.onDiskBehind(countsInMemory && room == RaftLog.Room.BUSY);
-            parts.outbox.diskIsFull(full);
+            peers.outbox.diskIsFull(full);
             parts.events.disk(full, log);
             if (full) {
                 parts.snapshots.writeNow(); // only a snapshot lets the log go
             }
             parts.snapshots.replaceMissing();
             parts.receiver.dropWhatIsOvertaken();
-            if (parts.checkpoints != null) {
-                parts.checkpoints.poll(nowNs);
-                parts.snapshots.meetDemand(parts.sender.needsFiles(nowNs));
+            if (parts.state.checkpoints != null) {
+                parts.state.checkpoints.poll(nowNs);
+                parts.snapshots.meetDemand(parts.state.sender.needsFiles(nowNs));
             }
-            parts.handshakeTimers.readRoundTrips();
-            parts.handshakeTimers.pollSilentPeers(nowNs);
-            parts.registrar.poll(nowNs);
-            if (parts.submissions != null) {
-                parts.submissions.checkTimers(nowNs, parts.applier.appliedIndex());
+            parts.identity.timers.readRoundTrips();
+            parts.identity.timers.pollSilentPeers(nowNs);
+            parts.identity.registrar.poll(nowNs);
+            if (sessions != null) {
+                sessions.submissions.checkTimers(nowNs, applier.appliedIndex());
             }
             if (core.belonging().isOut()) {
-                parts.trouble.onOut(core.belonging().isSecondFounding());
+                peers.trouble.onOut(core.belonging().isSecondFounding());
             } else {
-                parts.trouble.poll(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
+                peers.trouble.poll(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
             }
         }
     }
@@ -250,13 +257,13 @@ public final class DutyCycle {
         if (parts.proposals.isWaitedFor() || parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor()) {
             return BUSY_NS;
         }
-        if (parts.deferred.areWaiting() || (parts.forwarded != null && parts.forwarded.areWaiting())) {
+        if (peers.deferred.areWaiting() || (sessions != null && sessions.forwarded.areWaiting())) {
             return BUSY_NS;
         }
-        final long dueNs = Math.min(Math.min(core.dueNs(nowNs), parts.links.handshakeDueNs()),
+        final long dueNs = Math.min(Math.min(core.dueNs(nowNs), peers.links.handshakeDueNs()),
             Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), askedForRoomNs + heartbeatNs));
-        final long sendNs = Math.min(Math.min(parts.sender.dueNs(nowNs), parts.feeds.dueNs()),
-            parts.submissions == null ? dueNs : Math.min(parts.submissions.dueNs(nowNs), parts.streams.dueNs()));
+        final long sendNs = Math.min(Math.min(parts.state.sender.dueNs(nowNs), parts.feeds.dueNs()),
+            sessions == null ? dueNs : Math.min(sessions.submissions.dueNs(nowNs), sessions.streams.dueNs()));
         return Math.max(Math.min(Math.min(dueNs, sendNs), parts.looks.dueNs()) - nowNs, BUSY_NS);
     }
 
@@ -303,14 +310,14 @@ public final class DutyCycle {
 
     /** Waits for the force of a state on disk, and commits that state unless the member has failed. */
     void closeState() {
-        parts.applier.close(failure.isEmpty());
+        applier.close(failure.isEmpty());
     }
 
     /** Shows the member as a follower without a leader from now on. */
     void resign() {
         closed = true;
         parts.leadership.end();
-        parts.applier.wakeCallers();
+        applier.wakeCallers();
     }
 
     /** Takes nothing more and answers everything under way as stopped. The ports may be closed meanwhile. */
@@ -324,9 +331,9 @@ public final class DutyCycle {
             parts.handOvers.stop();
             parts.drain.stop();
             parts.snapshots.stop();
-            if (parts.submissions != null) {
-                parts.streams.stop();
-                parts.submissions.stop();
+            if (sessions != null) {
+                sessions.streams.stop();
+                sessions.submissions.stop();
             }
         }
     }

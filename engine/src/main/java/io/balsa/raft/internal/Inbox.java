@@ -112,29 +112,28 @@ public final class Inbox implements Transport.FrameHandler {
     private long heartbeats;
     private volatile String otherCluster;
 
-    Inbox(RaftCore core, RaftLog log, Links links, Outbox outbox, StateChecks checks, QuorumTrouble trouble,
-          SnapshotReceiver receiver, SnapshotSender sender, Reads reads, Optional<ClusterTime> time,
-          Storage storage, Credentials credentials, HandshakeReceiver handshakes, ForwardedEntries forwarded,
-          DeferredAppends deferred, PublishedLeadership leadership, ForwardedChanges passedOn,
-          PeerChanges peerChanges) {
-        this.passedOn = passedOn;
-        this.peerChanges = peerChanges;
-        this.leadership = leadership;
-        this.deferred = deferred;
-        this.forwarded = forwarded;
-        this.time = time;
-        this.reads = reads;
-        this.handshakes = handshakes;
-        this.credentials = credentials;
+    /** Takes null as {@code sessions} where the state machine has none. */
+    Inbox(RaftCore core, Storage storage, PeerParts peers, StateParts<?> state, CallParts<?> calls,
+          SessionParts<?> sessions, HandshakeReceiver handshakes, SnapshotReceiver receiver,
+          PublishedLeadership leadership) {
         this.core = core;
-        this.log = log;
-        this.links = links;
-        this.outbox = outbox;
-        this.checks = checks;
-        this.receiver = receiver;
-        this.sender = sender;
         this.storage = storage;
-        this.trouble = trouble;
+        this.handshakes = handshakes;
+        this.receiver = receiver;
+        this.leadership = leadership;
+        log = storage.log();
+        links = peers.links;
+        outbox = peers.outbox;
+        checks = peers.checks;
+        trouble = peers.trouble;
+        credentials = peers.credentials;
+        deferred = peers.deferred;
+        sender = state.sender;
+        reads = calls.reads;
+        time = calls.time;
+        passedOn = calls.passedOn;
+        peerChanges = calls.peerChanges;
+        forwarded = sessions == null ? null : sessions.forwarded;
         meters = new PeerMeters(core, links.rows());
         clusterId = storage.identity().clusterId();
         selfId = storage.identity().nodeId();

@@ -57,25 +57,23 @@ final class NodeEffects implements Effects, Rows.Table {
     private int leader = Outcome.Rejected.NO_LEADER;
     private Members newest;
 
-    NodeEffects(RaftLog log, VoteStore votes, Links links, Outbox outbox, int windowBytes, Applier<?> applier,
-                StateChecks checks, SnapshotSender sender, Stages stages, Credentials credentials,
-                PeerAddresses addresses, Members newest, NodeEvents events, Attendance attendance,
-                PublishedLeadership leadership) {
-        this.leadership = leadership;
-        this.attendance = attendance;
-        this.events = events;
-        this.credentials = credentials;
-        this.addresses = addresses;
-        this.newest = newest;
+    NodeEffects(RaftLog log, VoteStore votes, PeerParts peers, StateParts<?> state, int windowBytes, Members newest,
+                NodeEvents events, PublishedLeadership leadership) {
         this.log = log;
         this.votes = votes;
-        this.links = links;
-        this.outbox = outbox;
-        this.applier = applier;
-        this.checks = checks;
-        this.sender = sender;
-        this.stages = stages;
         this.windowBytes = windowBytes;
+        this.newest = newest;
+        this.events = events;
+        this.leadership = leadership;
+        links = peers.links;
+        outbox = peers.outbox;
+        checks = peers.checks;
+        credentials = peers.credentials;
+        addresses = peers.addresses;
+        attendance = peers.attendance;
+        applier = state.applier;
+        sender = state.sender;
+        stages = state.stages;
         links.rows().register(this);
     }
 

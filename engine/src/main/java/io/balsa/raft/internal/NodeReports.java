@@ -27,17 +27,17 @@ public final class NodeReports {
         final Storage.Identity identity = parts.storage.identity();
         return new RaftStatus(parts.config.nodeId(), closed ? Role.FOLLOWER : core.role(), core.currentTerm(),
             closed ? NO_LEADER : core.leaderId(), core.lastIndex(), forcedIndex, core.commitIndex(),
-            parts.applier.appliedIndex(), core.isVoter() && core.isNamedVoter(), identity.clusterId(),
-            identity.durability(), parts.trouble.words(), parts.effects.elections(), peers(parts),
-            parts.inbox.dropped(), parts.outbox.refused(), parts.snapshots.status(), parts.checks.status(),
-            parts.applier.status(), parts.stages.status(), failure,
+            parts.state.applier.appliedIndex(), core.isVoter() && core.isNamedVoter(), identity.clusterId(),
+            identity.durability(), parts.peers.trouble.words(), parts.effects.elections(), peers(parts),
+            parts.inbox.dropped(), parts.peers.outbox.refused(), parts.snapshots.status(), parts.peers.checks.status(),
+            parts.state.applier.status(), parts.stages.status(), failure,
             new Membership.Entry(parts.configurations.newestIndex(), parts.newestMembers().membership()),
             core.belonging().isOut());
     }
 
     private static List<RaftStatus.Peer> peers(Wiring<?> parts) {
         final RaftCore core = parts.core;
-        final Links links = parts.links;
+        final Links links = parts.peers.links;
         final Members members = parts.newestMembers();
         final List<RaftStatus.Peer> peers = new ArrayList<>(links.rows().count());
         for (int row = 0; row < links.rows().count(); row++) {
@@ -57,17 +57,17 @@ public final class NodeReports {
         final List<RaftMetrics.Follower> followers = new ArrayList<>();
         if (status.role() == Role.LEADER) {
             for (final RaftStatus.Peer peer : status.peers()) {
-                followers.add(peers.read(parts.links.rowOf(peer.nodeId()), peer, parts.sender));
+                followers.add(peers.read(parts.peers.links.rowOf(peer.nodeId()), peer, parts.state.sender));
             }
         }
-        final int submitted = parts.submissions == null ? 0 : parts.submissions.size();
+        final int submitted = parts.sessions == null ? 0 : parts.sessions.submissions.size();
         return new RaftMetrics(status, parts.nowNs, peers.leaderContactNs(parts.nowNs),
             status.leaderId() == NO_LEADER ? OptionalLong.empty() : peers.leaderCommitIndex(),
-            parts.effects.meters().read(), parts.callers.meters().read(submitted + parts.slots.taken()),
+            parts.effects.meters().read(), parts.calls.callers.meters().read(submitted + parts.calls.slots.taken()),
             parts.stages.totals(), parts.snapshots.meters().read(parts.events.diskIsFull(), parts.log.forces()),
             List.copyOf(followers), parts.time.filter(time -> status.role() == Role.LEADER)
                 .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE),
             parts.reads.leaseCounts(),
-            parts.sessionMachine == null ? RaftMetrics.Replies.NONE : parts.sessionMachine.replies());
+            parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies());
     }
 }

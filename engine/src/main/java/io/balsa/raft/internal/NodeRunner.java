@@ -108,7 +108,7 @@ public final class NodeRunner<R extends @Nullable Object> {
         parts = new Wiring<>(config, storage, votes, transport, stateMachine, this::runOffLoop, new SplittableRandom(),
             nowNs(), this::nowNs, Runtime.getRuntime().maxMemory());
         cycle = new DutyCycle(parts);
-        parts.callers.isolate();
+        parts.calls.callers.isolate();
         parts.reads.compareWith(System::currentTimeMillis);
         status = cycle.status();
         metrics = NodeReports.metrics(parts, status);
@@ -279,7 +279,7 @@ public final class NodeRunner<R extends @Nullable Object> {
                     }
                     statusAnswered = asked;
                 }
-                if (parts.applier.heldUpAt() != 0) {
+                if (parts.state.applier.heldUpAt() != 0) {
                     warnings.logNews(); // the watcher is in that call
                 }
                 if (cycle.forces().isPlanned()) {
@@ -308,9 +308,9 @@ public final class NodeRunner<R extends @Nullable Object> {
             if (thrown != null) {
                 stopsBecauseOf(thrown);
             }
-            if (parts.applier.heldUpAt() != 0) {
+            if (parts.state.applier.heldUpAt() != 0) {
                 log.warn("closes, and waits for the state machine, which is still at entry "
-                    + parts.applier.heldUpAt());
+                    + parts.state.applier.heldUpAt());
             }
         });
         attempt(cycle::resign);

@@ -2,10 +2,14 @@ package io.balsa.raft.internal;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.LogTerms;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Settings;
 import io.balsa.raft.internal.apply.MarkedState;
 import io.balsa.raft.internal.status.Members;
@@ -16,21 +20,70 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
+import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.VoteStore;
 
-/** Prepares what the core starts with: checks the configuration against the storage and reads the recovered log. */
+/** Recovers what a member starts with: checks the options against the storage, and reads the state and the log. */
 final class Startup {
     /** An answer is overdue after this time and a round trip. */
     private static final long RESEND_NS = 15_000_000;
 
-    private Startup() {
+    final Settings settings;
+    final Optional<MarkedState> onDisk;
+    /** Present if the member starts from its state on disk. */
+    final Optional<StateMark> mark;
+    final Configurations configurations;
+    final long commitIndex;
+    private final RaftConfig config;
+    private final Storage storage;
+    private final VoteStore votes;
+    private final LogTerms terms;
+
+    Startup(RaftConfig config, Storage storage, VoteStore votes, StateMachine<?> stateMachine) {
+        requireFit(config, storage);
+        this.config = config;
+        this.storage = storage;
+        this.votes = votes;
+        final RaftLog log = storage.log();
+        settings = settings(config, storage.identity());
+        onDisk = stateMachine.onDisk().map(disk -> new MarkedState(stateMachine, disk, storage.identity()));
+        mark = onDisk.flatMap(state -> mark(storage, state, votes.currentTerm()));
+        final Optional<Storage.Committed> origin = origin(storage, mark);
+        final RecoveredLog recovered = recoveredLog(log, origin, onDisk.isPresent());
+        terms = recovered.terms();
+        configurations = configurations(config, storage, mark, recovered.leadsToSnapshot());
+        onDisk.ifPresent(state -> state.begin(mark));
+        storage.noteStateOnDisk(onDisk.isPresent());
+        if (!recovered.leadsToSnapshot()) {
+            origin.ifPresent(entry -> log.reset(entry.index(), entry.term()));
+        }
+        commitIndex = commitIndex(storage, terms, origin);
+    }
+
+    /** Returns whether this member is in an unsafe recovery. */
+    boolean recovers() {
+        return settings.rebuilt() && settings.unsafeRecovery();
+    }
+
+    /** Creates the core from what was recovered. */
+    RaftCore newCore(Rows rows, Effects effects, RandomGenerator random, long nowNs) {
+        final RaftCore core = new RaftCore(settings, rows, configurations, votes.currentTerm(), votes.votedFor(),
+            terms, commitIndex, effects, random, nowNs);
+        if (storage.isSecondFounding()) {
+            core.belonging().onSecondFounding();
+        }
+        if (foundedAlone(config, storage)) {
+            core.belonging().onFoundedAlone();
+        }
+        return core;
     }
 
     /** @throws RaftException when a node of this configuration cannot work with this storage */
-    static void requireFit(RaftConfig config, Storage storage) {
+    private static void requireFit(RaftConfig config, Storage storage) {
         final Storage.Identity identity = storage.identity();
         if (identity.nodeId() != config.nodeId()) {
             throw new RaftException("this directory belongs to node " + identity.nodeId() + ", not to node "
@@ -66,8 +119,8 @@ final class Startup {
      *                        says nothing that counts
      * @throws RaftException when the directory was made for others
      */
-    static Configurations configurations(RaftConfig config, Storage storage, Optional<StateMark> mark,
-                                         boolean leadsToSnapshot) {
+    private static Configurations configurations(RaftConfig config, Storage storage, Optional<StateMark> mark,
+                                                 boolean leadsToSnapshot) {
         final Configurations configurations = mark.map(StateMark::members)
             .orElseGet(() -> storage.snapshots().newest().flatMap(storage.snapshots()::membersOf))
             .map(entry -> new Configurations(entry.index(), new Members(entry.membership())))
@@ -87,7 +140,7 @@ final class Startup {
     }
 
     /** Returns whether this directory was made to found a group of one. */
-    static boolean foundedAlone(RaftConfig config, Storage storage) {
+    private static boolean foundedAlone(RaftConfig config, Storage storage) {
         if (!storage.upgradesByItself() || config.members().size() > 1) {
             return false;
         }
@@ -104,7 +157,9 @@ final class Startup {
         return Members.founding(identity.standing() == Standing.JOINING ? Set.of() : config.members());
     }
 
-    static Settings settings(RaftConfig config, Storage.Identity identity, int[] peerIds) {
+    private static Settings settings(RaftConfig config, Storage.Identity identity) {
+        final int[] peerIds = config.members().stream().mapToInt(Integer::intValue)
+            .filter(id -> id != config.nodeId()).toArray();
         return new Settings(config.nodeId(), peerIds, config.electionTimeout().toNanos(),
             config.heartbeatInterval().toNanos(), RESEND_NS,
             config.diskStallTimeout().toNanos(), config.preVote(), config.checkQuorum(),
@@ -115,25 +170,25 @@ final class Startup {
     }
 
     /** Returns the mark of a state on disk, unless a snapshot is newer: then that one is restored. */
-    static Optional<StateMark> mark(Storage storage, MarkedState state, long currentTerm) {
+    private static Optional<StateMark> mark(Storage storage, MarkedState state, long currentTerm) {
         final long snapshotIndex = storage.snapshots().newest().map(Snapshot::index).orElse(0L);
         return state.open(currentTerm).filter(mark -> mark.index() >= snapshotIndex);
     }
 
     /** Returns the last entry of the state that the node starts from. A mark is a snapshot that is restored already. */
-    static Optional<Storage.Committed> origin(Storage storage, Optional<StateMark> mark) {
+    private static Optional<Storage.Committed> origin(Storage storage, Optional<StateMark> mark) {
         return mark.map(found -> new Storage.Committed(found.index(), found.term())).or(
             () -> storage.snapshots().newest().map(found -> new Storage.Committed(found.index(), found.term())));
     }
 
     /** Returns how far the recovered log is known to be committed: by its origin, or by the last clean stop. */
-    static long commitIndex(Storage storage, LogTerms terms, Optional<Storage.Committed> origin) {
+    private static long commitIndex(Storage storage, LogTerms terms, Optional<Storage.Committed> origin) {
         return Math.max(origin.map(Storage.Committed::index).orElse(0L), storage.committed()
             .filter(entry -> terms.holds(entry.index(), entry.term())).map(Storage.Committed::index).orElse(0L));
     }
 
     /** The terms of the recovered log, and whether it leads to the newest snapshot. */
-    record RecoveredLog(LogTerms terms, boolean leadsToSnapshot) {
+    private record RecoveredLog(LogTerms terms, boolean leadsToSnapshot) {
     }
 
     /**
@@ -141,7 +196,7 @@ final class Startup {
      * the reset of the log that it called for, which is then to be made up for. A mark may be ahead of the log as well,
      * since a member applies entries before its own disk has them.
      */
-    static RecoveredLog recoveredLog(RaftLog log, Optional<Storage.Committed> origin, boolean isOnDisk) {
+    private static RecoveredLog recoveredLog(RaftLog log, Optional<Storage.Committed> origin, boolean isOnDisk) {
         final LogTerms terms = new LogTerms();
         terms.recoveredBase(log.firstIndex() - 1, log.baseTerm());
         log.recoveredTerms(terms::recovered);

@@ -46,18 +46,18 @@ final class Warnings {
     }
 
     private void poll() {
-        logSlowApply(parts.applier.worthTelling());
+        logSlowApply(parts.state.applier.worthTelling());
         logSnapshotTrouble(parts.snapshots.worthTelling());
-        logQuorumTrouble(parts.trouble.worthTelling());
-        logStateTrouble(parts.checks.worthTelling());
+        logQuorumTrouble(parts.peers.trouble.worthTelling());
+        logStateTrouble(parts.peers.checks.worthTelling());
         logAttendance();
         if (parts.time.isPresent()) {
             logClockTrouble(parts.time.get().watch().worthTelling());
         }
-        if (parts.submissions != null) {
-            logRefusal(parts.submissions.worthTelling());
+        if (parts.sessions != null) {
+            logRefusal(parts.sessions.submissions.worthTelling());
         }
-        logThrown(parts.callers.thrown());
+        logThrown(parts.calls.callers.thrown());
         if (!otherClusterIsLogged && parts.inbox.otherCluster() != null) {
             otherClusterIsLogged = true;
             warn(parts.inbox.otherCluster());

@@ -1,9 +1,10 @@
 /**
  * Assembles and runs a member. This package and those below it are no API: their types are public only for each other.
  *
- * <p>{@code Wiring} builds the parts, and {@code NodeRunner} gives them threads. Begin with {@code DutyCycle}, which is
- * one cycle of the loop. {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands
- * it the peers' messages, and {@code NodeEffects} carries out each decision at once.
+ * <p>{@code Wiring} builds the parts in steps: {@code Startup} recovers the storage, and each {@code *Parts} class
+ * builds one subject. {@code NodeRunner} gives them threads. Begin with {@code DutyCycle}, which is one cycle of the
+ * loop. {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands it the peers'
+ * messages, and {@code NodeEffects} carries out each decision at once.
  *
  * <p>The parts lie in layers, each of which uses only earlier ones: {@code thread}, {@code status}, {@code peer},
  * {@code identity}, {@code call}, {@code session}, {@code snapshot}, {@code apply}. Only one thread at a time runs the

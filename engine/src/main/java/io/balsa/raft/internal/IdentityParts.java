@@ -1,0 +1,47 @@
+package io.balsa.raft.internal;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.identity.HandshakeReceiver;
+import io.balsa.raft.internal.identity.HandshakeTimers;
+import io.balsa.raft.internal.identity.Introduction;
+import io.balsa.raft.internal.identity.Registrar;
+import io.balsa.raft.internal.identity.StorageFence;
+import io.balsa.raft.internal.identity.Upgrades;
+import io.balsa.raft.spi.Foundings;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.StateHash;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
+
+/** Builds the parts that send and read handshakes, and record their content in the membership. */
+final class IdentityParts {
+    final Upgrades upgrades;
+    final Registrar registrar;
+    final HandshakeReceiver receiver;
+    final HandshakeTimers timers;
+
+    IdentityParts(RaftConfig config, Storage storage, Transport transport, Startup startup, RaftCore core,
+                  PeerParts peers, long nowNs) {
+        final Storage.Identity identity = storage.identity();
+        final Configurations configurations = startup.configurations;
+        final long electionTimeoutNs = config.electionTimeout().toNanos();
+        final boolean isFounder = storage.upgradesByItself();
+        final String address = transport.addressOf(config.nodeId());
+        upgrades = new Upgrades(config, core, storage.log(), peers.links, peers.credentials, isFounder);
+        final StorageFence fence =
+            new StorageFence(core, configurations, peers.links, peers.credentials, electionTimeoutNs, isFounder);
+        // The storage id is random. The incarnation and the time tell copies of one directory apart.
+        final long chance = StateHash.of(StateHash.of(identity.storeId(), storage.boot()), nowNs);
+        registrar = new Registrar(core, configurations, peers.links, peers.credentials, fence, peers.addresses,
+            new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades,
+            Foundings.idOf(identity.clusterId(), chance));
+        receiver = new HandshakeReceiver(core, peers.links, peers.outbox, peers.trouble, storage, peers.credentials,
+            fence, peers.addresses, configurations);
+        peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, fence, peers.addresses,
+            identity, startup.recovers(), address), core::persistedIndex);
+        timers = new HandshakeTimers(core, configurations, peers.links, peers.outbox, peers.trouble, peers.addresses,
+            transport, electionTimeoutNs);
+    }
+}

@@ -1,0 +1,66 @@
+package io.balsa.raft.internal;
+
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.identity.Credentials;
+import io.balsa.raft.internal.identity.PeerAddresses;
+import io.balsa.raft.internal.peer.Attendance;
+import io.balsa.raft.internal.peer.DeferredAppends;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.NodeEvents;
+import io.balsa.raft.internal.status.QuorumTrouble;
+import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
+
+/** Builds the parts that track the peers and write to them. They come before the core, which needs them. */
+final class PeerParts {
+    /** A follower buffers this part of the heap at most; 256 MiB give it the full room with every collector. */
+    private static final int HEAP_SHARE = 14;
+
+    final Rows rows;
+    final QuorumTrouble trouble;
+    final Links links;
+    final StateChecks checks;
+    final Credentials credentials;
+    final PeerAddresses addresses;
+    final Outbox outbox;
+    final DeferredAppends deferred;
+    final Attendance attendance;
+    private final RaftLog log;
+
+    /** Takes the core as a supplier, which is first called in a cycle. */
+    PeerParts(RaftConfig config, Storage storage, Transport transport, Startup startup, Supplier<RaftCore> core,
+              NodeEvents events, long heapBytes, long nowNs) {
+        final Storage.Identity identity = storage.identity();
+        final long electionTimeoutNs = config.electionTimeout().toNanos();
+        final LongSupplier voterRows = () -> core.get().voterRows();
+        final LongPredicate isMajority = those -> core.get().isMajority(those);
+        log = storage.log();
+        rows = new Rows(startup.settings.peerIds());
+        trouble = new QuorumTrouble(rows, voterRows, isMajority, identity.durability(), startup.recovers(),
+            2 * electionTimeoutNs);
+        links = new Links(rows, storage.boot(), config.heartbeatInterval().toNanos(), nowNs);
+        checks = new StateChecks(config.nodeId(), rows, config.stateHashEvery(), voterRows, isMajority, events);
+        credentials = new Credentials(links, startup.configurations, Math.min(storage.newestLevel(), Levels.newest()));
+        addresses = new PeerAddresses(transport, rows, config.nodeId());
+        outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
+            identity.storeId(), identity.voter(), config.advertise());
+        final long bufferBytes = Math.min(heapBytes / HEAP_SHARE, Credentials.MOST_BUFFERED);
+        outbox.addHandshakeFlags(bufferBytes == Credentials.MOST_BUFFERED ? Credentials.HAS_SNAPSHOT_ROOM : 0);
+        deferred = new DeferredAppends(this::logIsBusy, bufferBytes, electionTimeoutNs);
+        attendance = new Attendance(links, transport, electionTimeoutNs);
+    }
+
+    private boolean logIsBusy(int commandBytes) {
+        return log.roomFor(commandBytes) == RaftLog.Room.BUSY;
+    }
+}
