@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.balsa.mmap.disk.OwnerOnly;
-import io.balsa.mmap.disk.Strangers;
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.StoreMark;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 

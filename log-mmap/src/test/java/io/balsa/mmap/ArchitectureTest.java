@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String API = "io.balsa.mmap";
     /** From the bottom up: what other modules share, {@code Pace}, the generated codecs, and the internal layers. */
-    private static final List<String> LAYERS = Stream.of("disk", "snapshot", "record", "internal", "internal.disk",
+    private static final List<String> LAYERS = Stream.of("shared", "snapshot", "record", "internal", "internal.disk",
         "internal.snapshot", "internal.segment", "internal.tail", "internal.directory", "internal.recovery",
         "internal.writer", "internal.log").map(name -> API + "." + name).toList();
     private static final JavaClasses MODULE =

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.SnapshotList;
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 
-import io.balsa.mmap.disk.Mounts;
+import io.balsa.mmap.shared.Mounts;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Warns of a data directory that lies in memory. It has a logger of its own, which a benchmark can turn off. */

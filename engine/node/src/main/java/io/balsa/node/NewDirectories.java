@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-import io.balsa.mmap.disk.OwnerOnly;
-import io.balsa.mmap.disk.Strangers;
+import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Trees;
 import org.jspecify.annotations.Nullable;

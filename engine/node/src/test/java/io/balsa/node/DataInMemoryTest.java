@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 
-import io.balsa.mmap.disk.Mounts;
+import io.balsa.mmap.shared.Mounts;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.cli.UsageException;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.balsa.mmap.MmapStorage;
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.spi.Causes;
 
 /**

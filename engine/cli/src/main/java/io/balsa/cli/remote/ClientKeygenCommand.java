@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.cli.UsageException;
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Command;

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import io.balsa.mmap.disk.Mounts;
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.mmap.shared.Mounts;
+import io.balsa.mmap.shared.OwnerOnly;
 
 /**
  * Does what may fail on a real disk, so that a test can make it fail. Not among it is what Chronicle Queue does itself:

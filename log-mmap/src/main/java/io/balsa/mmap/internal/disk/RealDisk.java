@@ -7,7 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.balsa.mmap.disk.OwnerOnly;
+import io.balsa.mmap.shared.OwnerOnly;
 
 /** Uses the disk of this machine, with the calls that its {@link Platform} needs. */
 public class RealDisk implements Disk {

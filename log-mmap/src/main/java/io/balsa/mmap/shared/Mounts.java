@@ -1,4 +1,4 @@
-package io.balsa.mmap.disk;
+package io.balsa.mmap.shared;
 
 import java.io.IOException;
 import java.nio.charset.Charset;

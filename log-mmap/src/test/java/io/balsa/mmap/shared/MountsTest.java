@@ -1,4 +1,4 @@
-package io.balsa.mmap.disk;
+package io.balsa.mmap.shared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

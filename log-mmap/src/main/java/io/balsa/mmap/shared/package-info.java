@@ -1,0 +1,2 @@
+/** Holds the rules for files that this module shares with Balsa's own services. No API: any part may change. */
+package io.balsa.mmap.shared;
