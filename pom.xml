@@ -497,6 +497,10 @@
           <legacyMode>true</legacyMode>
           <detectOfflineLinks>false</detectOfflineLinks>
           <sourceFileIncludes>${javadoc.sources}</sourceFileIncludes>
+          <!-- the module's own jar supplies the classes that are left out -->
+          <additionalDependencies>
+            <additionalDependency><groupId>io.balsa</groupId><artifactId>${project.artifactId}</artifactId><version>${project.version}</version></additionalDependency>
+          </additionalDependencies>
           <additionalOptions>${javadoc.fonts}</additionalOptions>
           <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
         </configuration>

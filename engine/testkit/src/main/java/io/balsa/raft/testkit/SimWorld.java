@@ -97,7 +97,7 @@ final class SimWorld<R> {
             return false;
         }
 
-        /** Returns how long the command that is applied now takes; 0 unless {@link #isOverloaded}. */
+        /** Returns how long the command that is applied now takes; 0 unless {@code isOverloaded}. */
         default long commandNs() {
             return 0;
         }
