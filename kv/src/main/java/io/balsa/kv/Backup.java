@@ -83,13 +83,13 @@ public final class Backup {
         return save(file, cluster, node, timeout, Credentials.NONE);
     }
 
-    /** As {@link #save(Path, List, String, Duration)}, with TLS or authentication. */
+    /** Has a node take a snapshot and fetches it, with TLS or authentication. */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
                                 Credentials credentials) {
         return save(file, cluster, node, timeout, credentials, Progress.NONE);
     }
 
-    /** As {@link #save(Path, List, String, Duration, Credentials)}, and reports how far it is. */
+    /** Has a node take a snapshot, fetches it, and reports how far it is. */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout,
                                 Credentials credentials, Progress progress) {
         final List<HostPort> nodes = cluster.stream().map(HostPort::parse).toList();
@@ -185,7 +185,7 @@ public final class Backup {
         return verify(file, Progress.NONE);
     }
 
-    /** As {@link #verify(Path)}, and reports how far it is. */
+    /** Checks a backup as {@link #verify(Path)} does, and reports how far it is. */
     public static Contents verify(Path file, Progress progress) {
         try {
             return contents(SnapshotCopy.of(file), progress);

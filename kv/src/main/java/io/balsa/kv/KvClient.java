@@ -64,7 +64,7 @@ public final class KvClient implements AutoCloseable {
         return connect(hostPorts, timeout, Credentials.NONE);
     }
 
-    /** As {@link #connect(List, Duration)}, with TLS or authentication. */
+    /** Returns a client of the cluster that these nodes belong to, with TLS or authentication. */
     public static KvClient connect(List<String> hostPorts, Duration timeout, Credentials credentials) {
         return new KvClient(
             new ClientCalls(hostPorts.stream().map(HostPort::parse).toList(), timeout, credentials.connector()));
@@ -79,7 +79,7 @@ public final class KvClient implements AutoCloseable {
         return status(hostPort, timeout, Credentials.NONE);
     }
 
-    /** As {@link #status(String, Duration)}, with TLS or authentication. */
+    /** Returns the status of one node as a JSON object, with TLS or authentication. */
     public static String status(String hostPort, Duration timeout, Credentials credentials) {
         try {
             return text(ClientCalls.askOne(HostPort.parse(hostPort), timeout, credentials.connector(), "BALSA.STATUS"));
@@ -100,7 +100,7 @@ public final class KvClient implements AutoCloseable {
         return takeSnapshot(hostPort, timeout, Credentials.NONE);
     }
 
-    /** As {@link #takeSnapshot(String, Duration)}, with TLS or authentication. */
+    /** Makes one node take a snapshot now, with TLS or authentication. */
     public static long takeSnapshot(String hostPort, Duration timeout, Credentials credentials) {
         try (SnapshotFetch node = SnapshotFetch.open(HostPort.parse(hostPort), timeout, credentials.connector())) {
             return node.take(0).snapshot().index();
@@ -207,7 +207,7 @@ public final class KvClient implements AutoCloseable {
         return keys(prefix).limit(limit).toList();
     }
 
-    /** As {@link #keys(byte[], int)}, without a limit; reading the stream calls the cluster as it goes on. */
+    /** Returns all keys that start with a prefix; reading the stream calls the cluster as it goes on. */
     public Stream<byte[]> keys(byte[] prefix) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(
             new KeyIterator(prefix, KEYS_PER_REQUEST, range -> values(call(() -> reads.read(range)))),

@@ -48,7 +48,7 @@ public final class KvGroup {
         return of(hostPorts, timeout, Credentials.NONE);
     }
 
-    /** As {@link #of(List, Duration)}, with TLS or authentication. */
+    /** Describes the cluster that these nodes belong to, with TLS or authentication. */
     public static KvGroup of(List<String> hostPorts, Duration timeout, Credentials credentials) {
         if (hostPorts.isEmpty()) {
             throw new IllegalArgumentException("no address of a node");
@@ -71,7 +71,7 @@ public final class KvGroup {
         return Json.read(moveLeader(to), GroupMembers.class);
     }
 
-    /** As {@link #list}, with the answer as JSON. */
+    /** Returns the members as the leader knows them, as JSON. */
     public String members() {
         return ask(GroupWords.list(), false);
     }
@@ -81,7 +81,7 @@ public final class KvGroup {
         return new KvUsers(calls);
     }
 
-    /** As {@link #apply}, with the answer as JSON. */
+    /** Changes the members as {@link #apply} does, and answers in JSON. */
     public String change(Change change) {
         try {
             return ask(GroupWords.of(change), true);
@@ -108,7 +108,7 @@ public final class KvGroup {
         }
     }
 
-    /** As {@link #handOver}, with the answer as JSON. */
+    /** Transfers leadership as {@link #handOver} does, and answers in JSON. */
     public String moveLeader(OptionalInt to) {
         return ask(GroupWords.moveLeader(to), true);
     }

@@ -150,50 +150,60 @@ public final class KvNode implements AutoCloseable {
             return builder(id, members, respPort, dir).build();
         }
 
+        /** Returns these options with or without {@link #bootstrap()}. */
         public Options withBootstrap(boolean bootstrap) {
             return toBuilder().bootstrap(bootstrap).build();
         }
 
-        /** Listens elsewhere than it is reached; empty: as by default. */
+        /**
+         * Returns these options for a node that listens elsewhere than it is reached; an empty value keeps the default.
+         */
         public Options withAddresses(Optional<String> raftBind, String respHost, Optional<String> respAdvertised) {
             return toBuilder().raftBind(raftBind).respHost(respHost).respAdvertised(respAdvertised).build();
         }
 
+        /** Returns these options with another name of the group. */
         public Options withClusterName(String clusterName) {
             return toBuilder().clusterName(clusterName).build();
         }
 
+        /** Returns these options with other timeouts. */
         public Options withTimeouts(Duration electionTimeout, Duration heartbeatInterval, Duration requestDeadline) {
             return toBuilder().electionTimeout(electionTimeout).heartbeatInterval(heartbeatInterval)
                 .requestDeadline(requestDeadline).build();
         }
 
+        /** Returns these options with another limit on clients. */
         public Options withMaxConnections(int maxConnections) {
             return toBuilder().maxConnections(maxConnections).build();
         }
 
-        /** Where to make the folder of the buffers, such as a file system in memory of this node's own. */
+        /** Returns these options with a place for the buffers, such as a file system in memory of this node's own. */
         public Options withAeronDirectory(Path aeronDirectory) {
             return toBuilder().aeronDirectory(aeronDirectory).build();
         }
 
+        /** Returns these options with another use of the disk. */
         public Options withDisk(DiskUse disk) {
             return toBuilder().disk(disk).build();
         }
 
+        /** Returns these options with or without {@link #rebuild()}. */
         public Options withRebuild(boolean rebuild) {
             return toBuilder().rebuild(rebuild).build();
         }
 
+        /** Returns these options with a cluster id. */
         public Options withClusterId(long clusterId) {
             return toBuilder().clusterId(clusterId).build();
         }
 
+        /** Returns these options with a durability. */
         public Options withDurability(Durability durability) {
             return toBuilder().durability(durability).build();
         }
 
-        /** For one start of each member. */
+        /** Returns these options with or without {@link #unsafeRecovery()}, which is for one start of each member. */
         public Options withUnsafeRecovery(boolean unsafeRecovery) {
             return toBuilder().unsafeRecovery(unsafeRecovery).build();
         }

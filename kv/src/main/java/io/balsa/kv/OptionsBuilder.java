@@ -94,16 +94,19 @@ public final class OptionsBuilder {
             rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu);
     }
 
+    /** Sets this member's id. */
     public OptionsBuilder id(int id) {
         this.id = id;
         return this;
     }
 
+    /** Sets the members' UDP addresses, by id. */
     public OptionsBuilder members(Map<Integer, String> members) {
         this.members = new TreeMap<>(members);
         return this;
     }
 
+    /** Sets where the node listens for its peers, if that differs from its address among the members. */
     public OptionsBuilder raftBind(String raftBind) {
         return raftBind(Optional.of(raftBind));
     }
@@ -113,16 +116,19 @@ public final class OptionsBuilder {
         return this;
     }
 
+    /** Sets the address on which the node listens for clients. */
     public OptionsBuilder respHost(String respHost) {
         this.respHost = respHost;
         return this;
     }
 
+    /** Sets the TCP port for clients. */
     public OptionsBuilder respPort(int respPort) {
         this.respPort = respPort;
         return this;
     }
 
+    /** Sets where clients are told to find this node. */
     public OptionsBuilder respAdvertised(String respAdvertised) {
         return respAdvertised(Optional.of(respAdvertised));
     }
@@ -132,86 +138,103 @@ public final class OptionsBuilder {
         return this;
     }
 
+    /** Sets the member's directory. */
     public OptionsBuilder dir(Path dir) {
         this.dir = dir;
         return this;
     }
 
+    /** Says whether the whole group starts for the first time. */
     public OptionsBuilder bootstrap(boolean bootstrap) {
         this.bootstrap = bootstrap;
         return this;
     }
 
+    /** Names the group, equally on all members. */
     public OptionsBuilder clusterName(String clusterName) {
         this.clusterName = clusterName;
         return this;
     }
 
+    /** Sets the least silence of a leader after which a follower campaigns. */
     public OptionsBuilder electionTimeout(Duration electionTimeout) {
         this.electionTimeout = electionTimeout;
         return this;
     }
 
+    /** Sets how often an idle leader sends heartbeats. */
     public OptionsBuilder heartbeatInterval(Duration heartbeatInterval) {
         this.heartbeatInterval = heartbeatInterval;
         return this;
     }
 
+    /** Sets how long a client's request may look for a leader that answers it. */
     public OptionsBuilder requestDeadline(Duration requestDeadline) {
         this.requestDeadline = requestDeadline;
         return this;
     }
 
+    /** Sets how many clients may be connected at once. */
     public OptionsBuilder maxConnections(int maxConnections) {
         this.maxConnections = maxConnections;
         return this;
     }
 
+    /** Sets the length of the longest IP packet that the node sends to another host. */
     public OptionsBuilder mtu(int mtu) {
         this.mtu = mtu;
         return this;
     }
 
+    /** Sets where the node makes the folder for its buffers. */
     public OptionsBuilder aeronDirectory(Path aeronDirectory) {
         this.aeronDirectory = Optional.of(aeronDirectory);
         return this;
     }
 
+    /** Sets how the node uses its disk. */
     public OptionsBuilder disk(KvNode.DiskUse disk) {
         this.disk = disk;
         return this;
     }
 
+    /** Says whether a damaged or wiped directory is emptied, and filled again by the peers. */
     public OptionsBuilder rebuild(boolean rebuild) {
         this.rebuild = rebuild;
         return this;
     }
 
+    /** Sets the cluster id, such as that of a restored group. */
     public OptionsBuilder clusterId(long clusterId) {
         this.clusterId = OptionalLong.of(clusterId);
         return this;
     }
 
+    /** Says when an entry is acknowledged, equally on all members. */
     public OptionsBuilder durability(Durability durability) {
         this.durability = Optional.of(durability);
         return this;
     }
 
+    /** Lets the group go on with the longest log that is left, which may lose acknowledged writes. */
     public OptionsBuilder unsafeRecovery(boolean unsafeRecovery) {
         this.unsafeRecovery = unsafeRecovery;
         return this;
     }
 
+    /** Says whether an empty directory belongs to a member that joins a running group. */
     public OptionsBuilder joining(boolean joining) {
         this.joining = joining;
         return this;
     }
 
+    /** Sets the key that encrypts and authenticates the messages between members. */
     public OptionsBuilder clusterKey(ClusterKey clusterKey) {
         this.clusterKey = Optional.of(clusterKey);
         return this;
     }
 
+    /** Sets the files with which the node speaks TLS to clients. */
     public OptionsBuilder tls(NodeTls tls) {
         this.tls = Optional.of(tls);
         return this;

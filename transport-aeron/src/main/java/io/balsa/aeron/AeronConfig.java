@@ -123,18 +123,22 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         return Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
     }
 
+    /** Returns this configuration with another address to receive on. */
     public AeronConfig withBind(Endpoint bind) {
         return toBuilder().bind(bind).build();
     }
 
+    /** Returns this configuration with another place for the buffers. */
     public AeronConfig withDirectoryBase(Path directoryBase) {
         return toBuilder().directoryBase(directoryBase).build();
     }
 
+    /** Returns this configuration with a fixed profile of memory. */
     public AeronConfig withProfile(Profile profile) {
         return toBuilder().profile(profile).build();
     }
 
+    /** Returns this configuration with faults for a test. */
     public AeronConfig withFaults(LinkFaults faults) {
         return toBuilder().faults(faults).build();
     }
@@ -195,37 +199,43 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             this.directoryBase = directoryBase;
         }
 
+        /** Sets where this node receives, if that differs from what its peers are told. */
         public Builder bind(Endpoint bind) {
             this.bind = bind;
             return this;
         }
 
+        /** Sets the directory in memory where the driver makes its own. */
         public Builder directoryBase(Path directoryBase) {
             this.directoryBase = directoryBase;
             return this;
         }
 
+        /** Sets how much memory the buffers may take; by default the start chooses by what the machine grants. */
         public Builder profile(Profile profile) {
             this.profile = Optional.of(profile);
             return this;
         }
 
+        /** Lets a test lose frames. */
         public Builder faults(LinkFaults faults) {
             this.faults = Optional.of(faults);
             return this;
         }
 
+        /** Seals every datagram with this key; without one, every host that reaches the ports is trusted. */
         public Builder clusterKey(ClusterKey clusterKey) {
             this.clusterKey = Optional.of(clusterKey);
             return this;
         }
 
+        /** Sets the length of the longest IP packet that this node sends to another host, 576 to 65,535. */
         public Builder mtu(int mtu) {
             this.mtu = mtu;
             return this;
         }
 
-        /** By default the node is found where its members say that it is. */
+        /** Sets where new peers are told to find this node; by default where its members say that it is. */
         public Builder advertised(Endpoint advertised) {
             this.advertised = Optional.of(advertised);
             return this;
