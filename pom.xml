@@ -72,7 +72,7 @@
     <!-- Error Prone runs with -Plint, or when -Derrorprone.options gives it options. -->
     <errorprone>${errorprone.plugin} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</errorprone>
     <!-- checks that ask for another taste than this code has; InvalidBlockTag refuses @hidden on a type -->
-    <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InvalidBlockTag:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF</errorprone.taste>
+    <errorprone.taste>-Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:StringSplitter:OFF</errorprone.taste>
     <errorprone.options/>
     <!-- what would make files, names, messages or protocols depend on where a program runs -->
     <errorprone.places>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.places>
